@@ -98,12 +98,12 @@ public final class Clients {
 
     ClientSettings consoleSettings() {
         return consoleSettings;
-}
+    }
 
-/** Replaces the settings for clients of the console; open connections apply them with the next {@link #reconfigure}. */
-public void configureConsole(ClientSettings newSettings) {
-consoleSettings = newSettings;
-}
+    /** Replaces the settings for clients of the console; open connections apply them with the next {@link #reconfigure}. */
+    public void configureConsole(ClientSettings newSettings) {
+        consoleSettings = newSettings;
+    }
 
     /**
      * Replaces the settings; open connections apply them on their own loops.

@@ -35,7 +35,7 @@ final class ConsolePort implements Part.Running {
     private final ConsoleFiles files;
     private final WebSocketListener listener;
     private final BrokerView view;
-private final Supplier<ConnectionAdmission> admission;
+    private final Supplier<ConnectionAdmission> admission;
     private final ServerLog log;
 
     ConsolePort(Part.Setup setup) {
@@ -44,10 +44,10 @@ private final Supplier<ConnectionAdmission> admission;
         files = readFiles();
         listener = bind(setup.server(), setup.tls());
         view = setup.server().view();
-admission = setup.admission();
+        admission = setup.admission();
         log = setup.server().log();
         listener.serveConsole(siteOf(options));
-serveRequests(setup.system());
+        serveRequests(setup.system());
         log.info("Serving the console on " + (isPlain ? "http" : "https") + "://"
                 + ClientAddresses.withPort(options.consoleHost(), address().getPort()));
         if (isPlain && !options.console().noTls() && !address().getAddress().isLoopbackAddress()) {
@@ -98,7 +98,8 @@ serveRequests(setup.system());
     @Override
     public void configureClients() {
         BrokerOptions options = view.options();
-        BrokerOptions applied = options.toBuilder().tls(options.consoleTls()).allowNonTls(false).build();
+        BrokerOptions applied =
+                options.toBuilder().tls(options.consoleTls()).allowNonTls(false).build();
         LoginRequirements login = admission.get().requirementsOfConsole();
         ServerInfo info = Settings.info(view, applied, options.consoleHost(), address(), login, List.of());
         view.clients().configureConsole(Settings.of(applied, info));

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class ConsoleRelay {
 
     /** Takes the place of {@code $SYS.REQ.}. */
-private static final String PREFIX = "$SYS.CONSOLE.";
+    private static final String PREFIX = "$SYS.CONSOLE.";
 
     private static final List<String> OF_ALL = List.of("PING", "PING.IDZ", "PING." + History.REQUEST);
-private static final List<String> OF_SERVER =
+    private static final List<String> OF_SERVER =
             List.of("VARZ", "CONNZ", "JSZ", "HEALTHZ", "FINDINGSZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "KICK");
     private static final String REFUSAL =
             "only the console of a server without accounts and logins may ask this; sign in to the system account";
@@ -38,15 +38,15 @@ private static final List<String> OF_SERVER =
     private final BrokerView view;
     private final Account system;
     private final SystemServices services;
-private final SystemContext context;
+    private final SystemContext context;
     /** Precedes the client's reply subject while its request is in the system account. */
     private final String replyPrefix;
 
     ConsoleRelay(SystemServices services, Account system) {
-this.services = services;
-this.context = services.context();
-this.view = context.view();
-this.system = system;
+        this.services = services;
+        this.context = services.context();
+        this.view = context.view();
+        this.system = system;
         this.replyPrefix = PREFIX + "REPLY." + view.serverId() + '.';
     }
 
@@ -81,7 +81,7 @@ this.system = system;
         }
         String reply = new String(request.buffer(), request.replyOffset(), request.replyLength(), UTF_8);
         if (isOpen() && isConsole(request.origin())) {
-context.publish(system, request.subjectText(), replyPrefix + reply, request.copyPayload());
+            context.publish(system, request.subjectText(), replyPrefix + reply, request.copyPayload());
         } else {
             respond(reply, services.refusal(REFUSAL));
         }

@@ -40,20 +40,20 @@ final class History implements PartRequest {
     private final Map<Series, Deque<long[]>> samples = new HashMap<>();
 
     History(SystemContext context) {
-this.view = context.view();
-this.source = new HistorySource(view, context.process());
-this.lane = context.lane();
-this.worker = context.worker();
+        this.view = context.view();
+        this.source = new HistorySource(view, context.process());
+        this.lane = context.lane();
+        this.worker = context.worker();
     }
 
     @Override
-public String name() {
-return REQUEST;
-}
+    public String name() {
+        return REQUEST;
+    }
 
-@Override
-public List<String> subjectsOf(Account account) {
-return account.isSystem()
+    @Override
+    public List<String> subjectsOf(Account account) {
+        return account.isSystem()
                 ? List.of("SERVER.PING." + REQUEST, "ACCOUNT.*." + REQUEST)
                 : List.of("ACCOUNT.PING." + REQUEST);
     }
@@ -89,8 +89,8 @@ return account.isSystem()
 
     /** Only the system account can name an account; any other gets its own. */
     @Override
-public Object answer(SystemRequest request) {
-Query query = request.options("stream", "consumer");
+    public Object answer(SystemRequest request) {
+        Query query = request.options("stream", "consumer");
         String account = request.account().isSystem()
                 ? request.token(1)
                 : request.account().name();

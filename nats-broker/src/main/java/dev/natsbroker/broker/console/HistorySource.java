@@ -34,8 +34,6 @@ record HistorySource(BrokerView view, ProcessStats process) {
         static final Series SERVER = new Series("", "", "");
     }
 
-    
-
     /** The server comes first, then its accounts, then the streams that it leads. */
     Map<Series, long[]> read() {
         Map<String, OfClients> accounts =

@@ -152,9 +152,10 @@ public final class BrokerRuntime {
         for (Part part : Services.PARTS) {
             if (part.isEnabled(options)) {
                 TlsSetup tls = initial.partsTls().get(part.name());
-                Part.Running running = part.open(new Part.Setup(server, tls, auth::admission, shared, system.services()));
-state.show(part, services.add(running));
-clients.include(running);
+                Part.Running running =
+                        part.open(new Part.Setup(server, tls, auth::admission, shared, system.services()));
+                state.show(part, services.add(running));
+                clients.include(running);
             }
         }
         state.show(services.add(ClientPort.open(server, initial.tls())));

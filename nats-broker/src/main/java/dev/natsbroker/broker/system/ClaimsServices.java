@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operators the keys of trusted operators
  */
-record ClaimsServices(BrokerView view, ServerIdentity server, AccountRegistry accounts, Supplier<List<String>> operators) {
+record ClaimsServices(
+        BrokerView view, ServerIdentity server, AccountRegistry accounts, Supplier<List<String>> operators) {
     private static final int OK = 200;
     private static final int FAILED = 500;
     private static final String NO_ACCOUNT = "n/a";
-
-    
 
     /**
      * Answers a request.

@@ -23,7 +23,7 @@ final class ClaimsSync implements LaneReceiver {
     private final StoredAccounts accounts;
     private final Supplier<List<String>> operators;
     private final SystemContext context;
-private final String inbox;
+    private final String inbox;
     private final List<String> gathered = new ArrayList<>();
 
     /** @param operators the keys of trusted operators */
@@ -32,7 +32,7 @@ private final String inbox;
         this.accounts = accounts;
         this.operators = operators;
         this.context = context;
-this.inbox = "$SYS._INBOX." + context.view().serverId() + ".claims";
+        this.inbox = "$SYS._INBOX." + context.view().serverId() + ".claims";
     }
 
     /** Callable from any thread. */
@@ -50,7 +50,7 @@ this.inbox = "$SYS._INBOX." + context.view().serverId() + ".claims";
 
     private void ask() {
         byte[] digest = accounts.digest();
-context.lane().execute(() -> context.publish(system, PACK, inbox, digest));
+        context.lane().execute(() -> context.publish(system, PACK, inbox, digest));
     }
 
     /** Lines of {@code account|token}; an empty message ends a server's response. */
@@ -79,9 +79,10 @@ context.lane().execute(() -> context.publish(system, PACK, inbox, digest));
             try {
                 task.run();
             } catch (IllegalArgumentException | UncheckedIOException e) {
-                context.log().warn(
-                        "The JWTs of accounts could not be synchronized with other servers, will retry after the resolver's interval: "
-                                + e.getMessage());
+                context.log()
+                        .warn(
+                                "The JWTs of accounts could not be synchronized with other servers, will retry after the resolver's interval: "
+                                        + e.getMessage());
             }
         });
     }

@@ -36,8 +36,8 @@ final class KnownServers implements LaneReceiver {
     private boolean isSweeping;
 
     KnownServers(SystemContext context) {
-this.view = context.view();
-this.context = context;
+        this.view = context.view();
+        this.context = context;
     }
 
     /**
@@ -50,13 +50,12 @@ this.context = context;
         onNew = newServer;
         onLost = lostServer;
         context.subscribe(system, FIGURES, 'k', sink);
-context.subscribe(system, SHUTDOWN, 'k', sink);
+        context.subscribe(system, SHUTDOWN, 'k', sink);
     }
 
     @Override
     public void receive(Message message) {
-        String[] tokens = message.subjectText()
-                .split("\\.", -1);
+        String[] tokens = message.subjectText().split("\\.", -1);
         String server = tokens[2];
         if (server.equals(view.serverId())) {
             return;

@@ -48,6 +48,7 @@ record PeerAccounts(SystemContext context) implements LaneReceiver {
 
     private void note(Account account, String server, int clients, int leafNodes) {
         account.elsewhere().set(server, clients);
-        account.leafNodes().reported(server, leafNodes, context.view().clients().clock().nanoTime());
+        account.leafNodes()
+                .reported(server, leafNodes, context.view().clients().clock().nanoTime());
     }
 }

@@ -27,7 +27,7 @@ final class ServedAccount implements LaneReceiver {
     private int waiting;
 
     /** @param prefix how the subjects of its requests begin */
-ServedAccount(SystemServices services, Account account, String prefix) {
+    ServedAccount(SystemServices services, Account account, String prefix) {
         this.services = services;
         this.account = account;
         this.prefix = prefix;
@@ -58,8 +58,9 @@ ServedAccount(SystemServices services, Account account, String prefix) {
         waiting--;
         if (request.reply().length > 0) {
             Publisher publisher = services.context().publishers().apply(account);
-OutboundMessage outbound = new OutboundMessage();
-answers.forEach(answer -> publisher.publish(outbound.to(request.reply()).body(headers, answer)));
+            OutboundMessage outbound = new OutboundMessage();
+            answers.forEach(
+                    answer -> publisher.publish(outbound.to(request.reply()).body(headers, answer)));
         }
     }
 }

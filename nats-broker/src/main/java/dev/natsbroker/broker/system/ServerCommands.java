@@ -18,8 +18,6 @@ record ServerCommands(BrokerView view, @Nullable Runnable reload) {
     /** The connection that a command targets. */
     private record Target(@Unsigned long cid) {}
 
-    
-
     /** Executes the command with this name, or returns null if there is none. */
     @Nullable
     SystemResponse follow(String name, byte[] body) {

@@ -16,14 +16,14 @@ final class ServerIdentity implements JsonWritable {
 
     private static final String EVENT_TYPE = "io.nats.server.advisory.v1.";
 
-private final BrokerView view;
-private final Supplier<String> ids;
+    private final BrokerView view;
+    private final Supplier<String> ids;
     private final AtomicLong sequence = new AtomicLong();
 
     /** @param ids generates unique ids for events; must be thread-safe */
-ServerIdentity(BrokerView view, Supplier<String> ids) {
-this.view = view;
-this.ids = ids;
+    ServerIdentity(BrokerView view, Supplier<String> ids) {
+        this.view = view;
+        this.ids = ids;
     }
 
     @Override
@@ -59,6 +59,11 @@ this.ids = ids;
 
     /** An event that continues with the members of an object. */
     byte[] event(String type, Object members) {
-        return GoJson.compact(new JsonObject().with("type", EVENT_TYPE + type).with("id", ids.get()).with("timestamp", view.now()).with("server", this).inline(members));
+        return GoJson.compact(new JsonObject()
+                .with("type", EVENT_TYPE + type)
+                .with("id", ids.get())
+                .with("timestamp", view.now())
+                .with("server", this)
+                .inline(members));
     }
 }

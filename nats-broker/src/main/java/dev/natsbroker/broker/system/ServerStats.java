@@ -29,7 +29,8 @@ record ServerStats(BrokerView view, ServerIdentity server, KnownServers known, P
         LostConnections slow = LostConnections.slow(view);
         LostConnections stale = LostConnections.stale(view);
         int processors = Runtime.getRuntime().availableProcessors();
-        long activeAccounts = view.accounts().all().stream().filter(this::isActive).count();
+        long activeAccounts =
+                view.accounts().all().stream().filter(this::isActive).count();
         JsonObject statsz = new JsonObject()
                 .with("start", view.startedAt())
                 .with("mem", process.residentBytes())
@@ -48,7 +49,9 @@ record ServerStats(BrokerView view, ServerIdentity server, KnownServers known, P
                 .withNonEmpty("routes", servers == null ? null : routes(servers))
                 .withNonEmpty("gateways", servers == null ? null : gateways(servers.gateways(false)))
                 .with("active_servers", known.count()) // tools wait for this many responses
-                .withNonEmpty("jetstream", jetStream == null ? null : JetStreamVarz.of(jetStream).forStatistics())
+                .withNonEmpty(
+                        "jetstream",
+                        jetStream == null ? null : JetStreamVarz.of(jetStream).forStatistics())
                 .with("gomaxprocs", processors);
         return server.message("statsz", statsz);
     }
@@ -62,8 +65,8 @@ record ServerStats(BrokerView view, ServerIdentity server, KnownServers known, P
     }
 
     private JsonObject traffic(@Nullable ServersView servers) {
-PeerTraffic ofServers = servers == null ? PeerTraffic.NONE : servers.traffic();
-Traffic all = Traffic.of(view);
+        PeerTraffic ofServers = servers == null ? PeerTraffic.NONE : servers.traffic();
+        Traffic all = Traffic.of(view);
         Count sent = new Count(all.outMessages(), all.outBytes());
         Count received = new Count(all.inMessages(), all.inBytes());
         return new JsonObject()
@@ -90,7 +93,8 @@ Traffic all = Traffic.of(view);
         List<JsonObject> gateways = new ArrayList<>();
         figures.outbound().forEach((name, outbound) -> {
             List<PeerFigures> inbound = figures.inbound().getOrDefault(name, List.of());
-            PeerTraffic fromThere = inbound.stream().map(PeerFigures::traffic).reduce(PeerTraffic.NONE, PeerTraffic::plus);
+            PeerTraffic fromThere =
+                    inbound.stream().map(PeerFigures::traffic).reduce(PeerTraffic.NONE, PeerTraffic::plus);
             gateways.add(new JsonObject()
                     .with("gwid", outbound.connection().id())
                     .with("name", name)

@@ -40,8 +40,8 @@ final class SubscriberQueries implements LaneReceiver {
     private long surveys;
 
     SubscriberQueries(SystemContext context, Account system) {
-this.system = system;
-this.context = context;
+        this.system = system;
+        this.context = context;
         this.inboxPrefix = "$SYS._INBOX." + context.view().serverId() + ".subscribers.";
     }
 
@@ -95,7 +95,8 @@ this.context = context;
     private void askOthers(SubscriberCount question, long here, Consumer<List<byte[]>> finish) {
         String inbox = inboxPrefix + surveys++;
         // This server is one of the receivers.
-if (!context.view().options().hasOtherServers() || context.publish(system, OF_SERVERS, inbox, question.json()) <= 1) {
+        if (!context.view().options().hasOtherServers()
+                || context.publish(system, OF_SERVERS, inbox, question.json()) <= 1) {
             finish.accept(answerOf(here));
             return;
         }
@@ -117,5 +118,4 @@ if (!context.view().options().hasOtherServers() || context.publish(system, OF_SE
     private static List<byte[]> answerOf(long count) {
         return List.of(Long.toString(count).getBytes(StandardCharsets.UTF_8));
     }
-
 }

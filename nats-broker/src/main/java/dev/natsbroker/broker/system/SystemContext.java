@@ -24,7 +24,13 @@ import java.util.function.Function;
  * @param worker processes requests and collects statistics, one at a time
  */
 public record SystemContext(
-        BrokerView view, ServerLog log, ProcessStats process, Lane lane, LaneIntake intake, Function<Account, Publisher> publishers, Executor worker) {
+        BrokerView view,
+        ServerLog log,
+        ProcessStats process,
+        Lane lane,
+        LaneIntake intake,
+        Function<Account, Publisher> publishers,
+        Executor worker) {
     private static final byte[] NO_HEADERS = {};
 
     /** Subscribes for the life of the server; {@code sid} tells the subscribers apart in {@code /subsz}. Any thread. */
@@ -36,6 +42,8 @@ public record SystemContext(
     public int publish(Account account, String subject, String reply, byte[] payload) {
         byte[] inbox = reply.getBytes(UTF_8);
         OutboundMessage message = new OutboundMessage().to(subject.getBytes(UTF_8));
-        return publishers.apply(account).publish(message.reply(inbox, 0, inbox.length).body(NO_HEADERS, payload));
+        return publishers
+                .apply(account)
+                .publish(message.reply(inbox, 0, inbox.length).body(NO_HEADERS, payload));
     }
 }

@@ -39,10 +39,10 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final SystemContext context;
-private final Account system;
-private final Lane lane;
-private final ServerIdentity server;
-private final ServerStats figures;
+    private final Account system;
+    private final Lane lane;
+    private final ServerIdentity server;
+    private final ServerStats figures;
     private final EventInterest interest = new EventInterest(this::begin, this::publishStatsSoon);
     /** Accounts whose connections have changed since they were last reported. Owned by the lane, as are the following fields. */
     private final Set<String> changed = new LinkedHashSet<>();
@@ -130,7 +130,11 @@ private final ServerStats figures;
     @Override
     public void rejectedByService(SenderInfo peer, Account account, String reason) {
         Instant stop = context.view().now();
-        lane.execute(() -> context.publish(account, "$SYS.ACCOUNT.CLIENT.AUTH.ERR", "", disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
+        lane.execute(() -> context.publish(
+                account,
+                "$SYS.ACCOUNT.CLIENT.AUTH.ERR",
+                "",
+                disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
     }
 
     /** Servers always subscribe to some of each other's events, but not to these, of which there may be thousands per second. */
@@ -194,15 +198,16 @@ private final ServerStats figures;
     private void tellOfAccounts() {
         List<String> accounts = List.copyOf(changed);
         changed.clear();
-        context.worker().execute(() -> accounts.forEach(account -> {
-            byte[] event = figures.connections(account);
-            if (event != null) {
-                lane.execute(() -> {
-                    send("$SYS.ACCOUNT." + account + ".SERVER.CONNS", event);
-                    send("$SYS.SERVER.ACCOUNT." + account + ".CONNS", event); // the legacy subject
-                });
-            }
-        }));
+        context.worker()
+                .execute(() -> accounts.forEach(account -> {
+                    byte[] event = figures.connections(account);
+                    if (event != null) {
+                        lane.execute(() -> {
+                            send("$SYS.ACCOUNT." + account + ".SERVER.CONNS", event);
+                            send("$SYS.SERVER.ACCOUNT." + account + ".CONNS", event); // the legacy subject
+                        });
+                    }
+                }));
     }
 
     /** {@inheritDoc} As in nats-server, that is an event in a super-cluster only. */
@@ -210,8 +215,7 @@ private final ServerStats figures;
     public void extended(Account account) {
         if (interest.isPresent() && context.view().options().gateway().enabled()) {
             String name = account.name();
-            lane.execute(
-                    () -> send("$SYS.ACCOUNT." + name + ".LEAFNODE.CONNECT", server.message("acc", name)));
+            lane.execute(() -> send("$SYS.ACCOUNT." + name + ".LEAFNODE.CONNECT", server.message("acc", name)));
         }
     }
 
@@ -292,10 +296,10 @@ private final ServerStats figures;
     }
 
     private void send(String subject, byte[] event) {
-context.publish(system, subject, "", event);
-}
+        context.publish(system, subject, "", event);
+    }
 
-private String ofServer(String event) {
+    private String ofServer(String event) {
         return "$SYS.SERVER." + context.view().serverId() + '.' + event;
     }
 }

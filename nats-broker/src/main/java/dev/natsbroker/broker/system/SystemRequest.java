@@ -31,8 +31,8 @@ public final class SystemRequest {
     private final @Nullable MessageSender origin;
 
     /** @param prefix {@link #PREFIX}, or what takes its place */
-SystemRequest(Account account, Message message, String prefix) {
-byte[] bytes = message.buffer();
+    SystemRequest(Account account, Message message, String prefix) {
+        byte[] bytes = message.buffer();
         this.subject = message.subjectText();
         this.account = account;
         this.tokens = tokensOf(subject, subject.startsWith(prefix) ? prefix : OLD_PREFIX);

@@ -28,13 +28,17 @@ import org.jspecify.annotations.Nullable;
  * Builds the response to each system request. That may be slow and query lanes and event loops, so it must not be called on one of those. Used
  * by one thread at a time.
  */
-record SystemResponder(BrokerView view, ServerIdentity server, ServerStats figures, ServerCommands commands, Supplier<Pages> pages, @Nullable ClaimsServices claims) {
+record SystemResponder(
+        BrokerView view,
+        ServerIdentity server,
+        ServerStats figures,
+        ServerCommands commands,
+        Supplier<Pages> pages,
+        @Nullable ClaimsServices claims) {
     /** The token that addresses all servers or accounts in place of a name. */
     private static final String ALL = "PING";
 
     private static final RequestOptions.Table SERVERS = new RequestOptions.Table();
-
-    
 
     /**
      * The response messages; none if this server does not respond.
@@ -75,7 +79,9 @@ record SystemResponder(BrokerView view, ServerIdentity server, ServerStats figur
                 .with("user", Objects.requireNonNullElse(client.user(), ""))
                 .with("account", client.account())
                 .with("account_name", client.accountName())
-                .withNonEmpty("user_name", client.signed() == null ? null : client.signed().name())
+                .withNonEmpty(
+                        "user_name",
+                        client.signed() == null ? null : client.signed().name())
                 .withNonEmpty("permissions", permissions == null ? null : describe(permissions))
                 .withNonEmpty("expires", left);
         return server.message("data", user);
@@ -88,7 +94,13 @@ record SystemResponder(BrokerView view, ServerIdentity server, ServerStats figur
                 .with("subscribe", describe(granted.options().subscribe()));
         return responses == null
                 ? json
-                : json.with("responses", Map.of("max", responses.maxMessages(), "ttl", responses.expires().toNanos()));
+                : json.with(
+                        "responses",
+                        Map.of(
+                                "max",
+                                responses.maxMessages(),
+                                "ttl",
+                                responses.expires().toNanos()));
     }
 
     private static JsonObject describe(SubjectRules rules) {

@@ -62,9 +62,9 @@ public final class SystemServices {
 
     private final BrokerView view;
     private final SystemContext context;
-private final ServerIdentity server;
+    private final ServerIdentity server;
     private final SystemResponder answers;
-    
+
     private final KnownServers servers;
     private final Administration administration;
     private final List<String> aboutClaims;
@@ -81,7 +81,8 @@ private final ServerIdentity server;
      * @param ids generates unique ids for events; must be thread-safe
      * @param administration what requests can change
      */
-    public SystemServices(SystemContext context, Supplier<Pages> pages, Supplier<String> ids, Administration administration) {
+    public SystemServices(
+            SystemContext context, Supplier<Pages> pages, Supplier<String> ids, Administration administration) {
         this.view = context.view();
         this.context = context;
         this.administration = administration;
@@ -90,7 +91,8 @@ private final ServerIdentity server;
         ServerStats figures = new ServerStats(view, server, servers, context.process());
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
-        ClaimsServices claims = accounts == null ? null : new ClaimsServices(view, server, accounts, administration.operators());
+        ClaimsServices claims =
+                accounts == null ? null : new ClaimsServices(view, server, accounts, administration.operators());
         ServerCommands commands = new ServerCommands(view, administration.reload());
         this.answers = new SystemResponder(view, server, figures, commands, pages, claims);
         Account system = view.accounts().systemAccount();
@@ -105,7 +107,7 @@ private final ServerIdentity server;
     /** Starts serving requests and publishing events. */
     public void start() {
         TraceReporter traces = new TraceReporter(context, server);
-view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
+        view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
         serveAccounts();
         if (events != null) {
             view.clients().watch(events);
@@ -114,7 +116,7 @@ view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
             events.follow();
         }
         serveOthers();
-        }
+    }
 
     /** Serves the request of a part in all present and future accounts. Called while the services open. */
     public void add(PartRequest request) {
@@ -261,9 +263,12 @@ view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
     private List<byte[]> answers(SystemRequest request) {
         try {
             PartRequest ofPart = ofParts.get(request.token(2));
-            return ofPart == null ? answers.answers(request) : List.of(SystemResponse.of(ofPart.answer(request)).encode(server));
+            return ofPart == null
+                    ? answers.answers(request)
+                    : List.of(SystemResponse.of(ofPart.answer(request)).encode(server));
         } catch (GoJsonException e) {
-            return List.of(SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server));
+            return List.of(
+                    SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server));
         } catch (RuntimeException | Error e) {
             context.log().error("Request " + request + " failed: " + e);
             return List.of(refusal("internal error, see the log of the server"));

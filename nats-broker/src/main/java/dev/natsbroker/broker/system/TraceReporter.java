@@ -25,8 +25,8 @@ final class TraceReporter implements TraceReports {
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     TraceReporter(SystemContext context, ServerIdentity server) {
-this.context = context;
-this.server = server;
+        this.context = context;
+        this.server = server;
     }
 
     @Override
@@ -53,8 +53,10 @@ this.server = server;
 
     @Override
     public void rejectOrigin(String account) {
-        context.log().error("Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
-                + " with value=" + Subjects.quote(account.substring(0, Math.min(account.length(), LOGGED_LENGTH))));
+        context.log()
+                .error("Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
+                        + " with value="
+                        + Subjects.quote(account.substring(0, Math.min(account.length(), LOGGED_LENGTH))));
     }
 
     private void send(Trace trace) {
@@ -77,8 +79,9 @@ this.server = server;
 
     private void dropped(Trace trace, String why) {
         if (!hasWarned.getAndSet(true)) {
-            context.log().warn("Dropped the report on a traced message of account "
-                    + Subjects.quote(trace.account().name()) + ": " + why);
+            context.log()
+                    .warn("Dropped the report on a traced message of account "
+                            + Subjects.quote(trace.account().name()) + ": " + why);
             context.lane().execute(() -> context.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
         }
     }

@@ -265,7 +265,16 @@ final class PackageTable {
         serviceRow("server.auth", "system");
         serviceRow("server.clients", "connection", "protocol", "websocket");
         serviceRow("mqtt.port", "mqtt", "mqtt.store", "connection", "websocket", "json");
-        monitoringRow("console", "server.service", "server.clients", "system", "monitoring.pages", "monitoring.jetstream", "monitoring", "websocket", "config.conf");
+        monitoringRow(
+                "console",
+                "server.service",
+                "server.clients",
+                "system",
+                "monitoring.pages",
+                "monitoring.jetstream",
+                "monitoring",
+                "websocket",
+                "config.conf");
         serviceRow(
                 "server.cluster",
                 "server.clients",

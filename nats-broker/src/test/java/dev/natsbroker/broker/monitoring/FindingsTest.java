@@ -429,8 +429,7 @@ class FindingsTest {
     void shouldFindACertificateThatExpires() throws IOException {
         String tls = "websocket { listen: '127.0.0.1:-1', tls { cert_file: '%s', key_file: '%s' } }";
         restart(tls.formatted(copy("server-cert.pem"), copy("server-key.pem")));
-        Instant end =
-                new CertificateExpiry(broker.view()).of(TlsPort.WEBSOCKET);
+        Instant end = new CertificateExpiry(broker.view()).of(TlsPort.WEBSOCKET);
         expect();
 
         broker.clock().setBy(Duration.between(MonitoredBroker.START, end).minusDays(20));

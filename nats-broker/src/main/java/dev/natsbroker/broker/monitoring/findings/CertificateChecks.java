@@ -14,7 +14,7 @@ record CertificateChecks(CertificateExpiry expiries) {
     void run(Inspection inspection) {
         for (TlsPort port : TlsPort.values()) {
             if (port.tlsIn(inspection.view().options()) != null) {
-check(inspection, port, expiries.of(port));
+                check(inspection, port, expiries.of(port));
             }
         }
     }

@@ -13,7 +13,7 @@ public final class Findings {
 
     public Findings(BrokerView view) {
         this.view = view;
-this.certificates = new CertificateChecks(new CertificateExpiry(view));
+        this.certificates = new CertificateChecks(new CertificateExpiry(view));
     }
 
     /** The findings of the system and of all accounts, most urgent first. */

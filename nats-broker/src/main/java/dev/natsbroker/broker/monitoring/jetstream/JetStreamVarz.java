@@ -5,13 +5,13 @@ import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
-import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.replica.CheckpointStatus;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
@@ -46,12 +46,17 @@ public record JetStreamVarz(JetStreamView view, @Nullable ClusterFigures cluster
      * any replica that is not marked current.
      */
     public JsonObject forStatistics() {
-        boolean isOfLeader = !leader().isEmpty() && replicas().stream().noneMatch(other -> other.name().equals(leader()));
+        boolean isOfLeader = !leader().isEmpty()
+                && replicas().stream().noneMatch(other -> other.name().equals(leader()));
         return of(config(false), meta(isOfLeader));
     }
 
     private JsonObject of(JsonObject config, @Nullable JsonObject meta) {
-        return new JsonObject().with("config", config).with("stats", stats()).withNonEmpty("meta", meta).with("limits", limits());
+        return new JsonObject()
+                .with("config", config)
+                .with("stats", stats())
+                .withNonEmpty("meta", meta)
+                .with("limits", limits());
     }
 
     JsonObject config(boolean withDirectory) {
@@ -61,7 +66,8 @@ public record JetStreamVarz(JetStreamView view, @Nullable ClusterFigures cluster
         return new JsonObject()
                 .with("max_memory", engine.sizes().memoryBytes())
                 .with("max_storage", engine.sizes().fileBytes())
-                .withNonEmpty("store_dir", withDirectory ? options.dataDirectory().toString() : null)
+                .withNonEmpty(
+                        "store_dir", withDirectory ? options.dataDirectory().toString() : null)
                 .withNonEmpty("sync_interval", options.syncInterval().toNanos())
                 .withNonEmpty("sync_always", options.syncAlways())
                 .withNonEmpty("domain", options.domain())
@@ -91,10 +97,14 @@ public record JetStreamVarz(JetStreamView view, @Nullable ClusterFigures cluster
                 .withNonEmpty("max_ack_pending", limits.maxAckPending())
                 .withNonEmpty("max_ha_assets", limits.maxHaAssets())
                 .withNonEmpty("max_duplicate_window", limits.duplicateWindow().toNanos())
-                .withNonEmpty("max_batch_inflight_per_stream", unlessUsual(batch, JetStreamBatchOptions::maxInflightPerStream))
+                .withNonEmpty(
+                        "max_batch_inflight_per_stream",
+                        unlessUsual(batch, JetStreamBatchOptions::maxInflightPerStream))
                 .withNonEmpty("max_batch_inflight_total", unlessUsual(batch, JetStreamBatchOptions::maxInflightTotal))
                 .withNonEmpty("max_batch_size", unlessUsual(batch, JetStreamBatchOptions::maxMessages))
-                .withNonEmpty("max_batch_timeout", unlessUsual(batch, each -> each.timeout().toNanos()))
+                .withNonEmpty(
+                        "max_batch_timeout",
+                        unlessUsual(batch, each -> each.timeout().toNanos()))
                 .withNonEmpty("default_max_consumers", limits.defaultMaxConsumers());
     }
 
@@ -140,7 +150,11 @@ public record JetStreamVarz(JetStreamView view, @Nullable ClusterFigures cluster
     }
 
     /** This server's last checkpoint of the meta group, and the entries after it. Its time is Go's zero if there was none since the start. */
-    private record Snapshot(long pendingEntries, long pendingSize, Instant lastTime, @OmitEmpty long lastDuration) {
+    private record Snapshot(
+            long pendingEntries,
+            long pendingSize,
+            Instant lastTime,
+            @OmitEmpty long lastDuration) {
 
         static Snapshot of(ReplicaStatus replica) {
             CheckpointStatus last = replica.checkpoint();

@@ -119,7 +119,8 @@ public final class Jsz {
     }
 
     /** The sums over all accounts. A standalone server leads all its streams. */
-    private static JsonObject totals(int ledStreams, Collection<StreamFigures> led, List<FollowedStream> followed, boolean withLeaders) {
+    private static JsonObject totals(
+            int ledStreams, Collection<StreamFigures> led, List<FollowedStream> followed, boolean withLeaders) {
         int ledConsumers = led.stream().mapToInt(StreamFigures::consumers).sum();
         int consumers = ledConsumers;
         long messages = led.stream().mapToLong(StreamFigures::messages).sum();
@@ -178,7 +179,11 @@ public final class Jsz {
 
     /** The dead letter subjects include those of streams that are not selected. */
     private static JsonObject selected(int total, List<LocalReplica> replicas) {
-        List<String> subjects = replicas.stream().flatMap(each -> each.deadLetterSubjects().stream()).distinct().sorted().toList();
+        List<String> subjects = replicas.stream()
+                .flatMap(each -> each.deadLetterSubjects().stream())
+                .distinct()
+                .sorted()
+                .toList();
         return new JsonObject().with("total", total).withNonEmpty("dead_letter_subjects", subjects);
     }
 

@@ -21,8 +21,6 @@ public record Raftz(BrokerView view) {
 
     private static final int NOT_FOUND = 404;
 
-    
-
     public Page read(Query query) {
         JetStreamView jetStream = view.jetStream();
         ClusterFigures figures = jetStream == null ? null : new LaneInquiry().cluster(jetStream);

@@ -42,7 +42,8 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         removals.add(findings::close);
         findings.bind();
         view.parts().forEach((name, part) -> part.figures().forEach(figure -> bindFigure(meters.below(name), figure)));
-        view.loops().forEach(loop -> bindLoop(meters.below("loop").tagged("loop", Integer.toString(loop.index())), loop));
+        view.loops()
+                .forEach(loop -> bindLoop(meters.below("loop").tagged("loop", Integer.toString(loop.index())), loop));
         ServersView servers = view.servers();
         if (servers != null) {
             new ServerMeters(servers, meters.below("servers")).bind();
@@ -74,10 +75,16 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         meters.counter("slow.consumers", "Clients disconnected as slow consumers", clients::slowConsumers);
         meters.counter("stale.connections", "Clients closed for not answering PINGs", clients::staleConnections);
         meters.counter("stalled.clients", "Times that a publisher was stalled", clients::stalledClients);
-        meters.inAndOut("messages", "Messages received from clients (in) and delivered to them (out)",
-                () -> Traffic.of(view).inMessages(), () -> Traffic.of(view).outMessages());
-        meters.inAndOut("message.bytes", "Headers and payload received from clients (in) and delivered to them (out)",
-                () -> Traffic.of(view).inBytes(), () -> Traffic.of(view).outBytes());
+        meters.inAndOut(
+                "messages",
+                "Messages received from clients (in) and delivered to them (out)",
+                () -> Traffic.of(view).inMessages(),
+                () -> Traffic.of(view).outMessages());
+        meters.inAndOut(
+                "message.bytes",
+                "Headers and payload received from clients (in) and delivered to them (out)",
+                () -> Traffic.of(view).inBytes(),
+                () -> Traffic.of(view).outBytes());
     }
 
     /** A port without a certificate file has the value NaN, since a reload may add one. */
@@ -87,7 +94,9 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
             MeterGroup ofPort = meters.tagged("port", port.label());
             ofPort.gauge("certificate.expiry.seconds", "Time until the certificate of a port expires", () -> {
                 Instant end = expiries.of(port);
-                return end == null ? Double.NaN : Duration.between(view.now(), end).toSeconds();
+                return end == null
+                        ? Double.NaN
+                        : Duration.between(view.now(), end).toSeconds();
             });
         }
     }

@@ -16,7 +16,7 @@ import java.util.Map;
  * Meters with the names and labels of prometheus-nats-exporter. Like the exporter, it reads the monitoring pages: when a meter is read.
  * New and removed series show in this scrape or the next. Thread-safe.
  */
-final class ExporterMeters  {
+final class ExporterMeters {
     private static final String TOTAL = "_total";
     private static final String INFO = "_info";
 
@@ -51,21 +51,22 @@ final class ExporterMeters  {
 
         private double read() {
             refresher.refresh();
-return value;
+            return value;
         }
     }
 
     ExporterMeters(BrokerView view, MeterRegistry registry) {
-        
+
         this.registry = registry;
         Pages pages = new MonitoringPages(view, new NoLog(), "/");
-this.refresher = new Refresher(view, () -> show(new ExporterSamples(pages, view.options().monitor().exporterMeters()).read()));
+        this.refresher = new Refresher(
+                view,
+                () -> show(new ExporterSamples(pages, view.options().monitor().exporterMeters()).read()));
     }
 
-    
     void bind() {
-refresher.refresh();
-}
+        refresher.refresh();
+    }
 
     private void show(Map<Series, Double> samples) {
         for (Iterator<Map.Entry<Series, Shown>> all = shown.entrySet().iterator(); all.hasNext(); ) {
@@ -81,8 +82,8 @@ refresher.refresh();
 
     /** Removes the meters. */
     void close() {
-refresher.close(() -> show(Map.of()));
-}
+        refresher.close(() -> show(Map.of()));
+    }
 
     /** A scrape is not a health check, so its failures are not logged. */
     private static final class NoLog implements ServerLog {

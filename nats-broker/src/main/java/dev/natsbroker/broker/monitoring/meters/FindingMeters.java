@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The number of findings by kind and severity, as {@code nats.broker.findings}. One check serves all meters of a scrape. Thread-safe. */
-final class FindingMeters  {
+final class FindingMeters {
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     private final BrokerView view;
@@ -41,7 +41,8 @@ final class FindingMeters  {
     }
 
     private void bind(FindingKind kind, FindingSeverity severity) {
-        meters.tagged("kind", kind.label(), "severity", severity.label()).gauge("findings", "Findings that /findingsz reports", () -> count(kind, severity));
+        meters.tagged("kind", kind.label(), "severity", severity.label())
+                .gauge("findings", "Findings that /findingsz reports", () -> count(kind, severity));
     }
 
     private long count(FindingKind kind, FindingSeverity severity) {
@@ -69,6 +70,6 @@ final class FindingMeters  {
 
     /** Removes the meters. */
     void close() {
-meters.remove();
+        meters.remove();
     }
 }

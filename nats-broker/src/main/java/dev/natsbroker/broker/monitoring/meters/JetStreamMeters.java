@@ -45,16 +45,32 @@ final class JetStreamMeters {
         bindStorage(meters.tagged("storage", "memory"), true);
         bindStorage(meters.tagged("storage", "file"), false);
         List.of(StorageOutlook.Kind.values()).forEach(this::bindOutlook);
-        meters.gauge("accounts", "Accounts that have JetStream", () -> engine.accounts().size());
-        meters.gauge("streams", "Streams of all accounts", () -> current().sums().streams());
-        meters.gauge("consumers", "Consumers of all streams", () -> current().sums().consumers());
-        meters.gauge("messages", "Messages in all streams", () -> current().sums().messages());
-        meters.gauge("problems", "Problems that /healthz reports", () -> current().problems());
+        meters.gauge(
+                "accounts",
+                "Accounts that have JetStream",
+                () -> engine.accounts().size());
+        meters.gauge(
+                "streams", "Streams of all accounts", () -> current().sums().streams());
+        meters.gauge(
+                "consumers", "Consumers of all streams", () -> current().sums().consumers());
+        meters.gauge(
+                "messages", "Messages in all streams", () -> current().sums().messages());
+        meters.gauge(
+                "problems", "Problems that /healthz reports", () -> current().problems());
         meters.gauge("disk.free.bytes", "Free space on the disk of the store", engine::usableBytes);
         meters.counter("dead.letters", "Dead letters that consumers have written", engine::deadLettersWritten);
-        meters.counter("mqtt.queue.dropped", "Messages that MQTT sessions have lost at the limits of their queues", engine::queueDrops);
-        meters.counter("api.requests", "Requests that the API has answered", () -> view.api().total());
-        meters.counter("api.errors", "Requests that the API has answered with an error", () -> view.api().errors());
+        meters.counter(
+                "mqtt.queue.dropped",
+                "Messages that MQTT sessions have lost at the limits of their queues",
+                engine::queueDrops);
+        meters.counter(
+                "api.requests",
+                "Requests that the API has answered",
+                () -> view.api().total());
+        meters.counter(
+                "api.errors",
+                "Requests that the API has answered with an error",
+                () -> view.api().errors());
         for (int lane = 0; lane < engine.laneCount(); lane++) {
             bindLane(lane);
         }
@@ -74,7 +90,10 @@ final class JetStreamMeters {
     private void bindOutlook(StorageOutlook.Kind kind) {
         MeterGroup storage = meters.tagged("storage", kind.name().toLowerCase(Locale.ROOT));
         Supplier<StorageOutlook> outlook = () -> view.engine().storageWatch().outlook(kind);
-        storage.gauge("refusing", "1 while messages are refused for want of space", () -> outlook.get().refusingSince() == null ? 0 : 1);
+        storage.gauge(
+                "refusing",
+                "1 while messages are refused for want of space",
+                () -> outlook.get().refusingSince() == null ? 0 : 1);
         storage.gauge("time.left.seconds", "Time until the storage is full at its present growth", () -> {
             Duration left = outlook.get().timeLeft();
             return left == null ? Double.POSITIVE_INFINITY : left.toSeconds();
@@ -84,9 +103,19 @@ final class JetStreamMeters {
     private void bindLane(int number) {
         MeterGroup journal = meters.below("journal").tagged("lane", Integer.toString(number));
         journal.gauge("waiting", "Responses waiting for the disk", () -> lane(number, LaneFigures::waitingAnswers));
-        journal.gauge("waiting.bytes", "Bytes that are not durable yet", () -> lane(number, lane -> lane.journal().waitingBytes()));
-        journal.gauge("overloaded", "1 while checkpoints do not keep up or the disk is full", () -> lane(number, lane -> lane.journal().overloaded() ? 1 : 0));
-        journal.timer("sync", "Syncs of the journal to disk", () -> lane(number, lane -> lane.journal().syncs()), () -> lane(number, lane -> lane.journal().syncNanos()));
+        journal.gauge(
+                "waiting.bytes",
+                "Bytes that are not durable yet",
+                () -> lane(number, lane -> lane.journal().waitingBytes()));
+        journal.gauge(
+                "overloaded",
+                "1 while checkpoints do not keep up or the disk is full",
+                () -> lane(number, lane -> lane.journal().overloaded() ? 1 : 0));
+        journal.timer(
+                "sync",
+                "Syncs of the journal to disk",
+                () -> lane(number, lane -> lane.journal().syncs()),
+                () -> lane(number, lane -> lane.journal().syncNanos()));
     }
 
     /** A metric of a lane; 0 while the lane does not respond. */

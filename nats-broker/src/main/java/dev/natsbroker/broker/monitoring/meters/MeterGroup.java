@@ -30,12 +30,16 @@ record MeterGroup(MeterRegistry registry, String prefix, Tags tags, List<Meter> 
     }
 
     void gauge(String name, String description, Supplier<Number> value) {
-        registered.add(Gauge.builder(prefix + name, value).description(description).tags(tags).register(registry));
+        registered.add(Gauge.builder(prefix + name, value)
+                .description(description)
+                .tags(tags)
+                .register(registry));
     }
 
     void counter(String name, String description, Supplier<Number> value) {
         // A meter holds its object only weakly, so the function must not depend on it.
-        registered.add(FunctionCounter.builder(prefix + name, registry, unused -> value.get().doubleValue())
+        registered.add(FunctionCounter.builder(
+                        prefix + name, registry, unused -> value.get().doubleValue())
                 .description(description)
                 .tags(tags)
                 .register(registry));
@@ -48,7 +52,12 @@ record MeterGroup(MeterRegistry registry, String prefix, Tags tags, List<Meter> 
     }
 
     void timer(String name, String description, LongSupplier count, LongSupplier nanos) {
-        registered.add(FunctionTimer.builder(prefix + name, registry, unused -> count.getAsLong(), unused -> (double) nanos.getAsLong(), TimeUnit.NANOSECONDS)
+        registered.add(FunctionTimer.builder(
+                        prefix + name,
+                        registry,
+                        unused -> count.getAsLong(),
+                        unused -> (double) nanos.getAsLong(),
+                        TimeUnit.NANOSECONDS)
                 .description(description)
                 .tags(tags)
                 .register(registry));

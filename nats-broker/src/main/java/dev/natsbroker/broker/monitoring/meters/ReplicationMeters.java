@@ -19,10 +19,20 @@ record ReplicationMeters(MeterGroup meters, Supplier<ClusterFigures> figures) {
         meters.gauge("meta.leader", "1 on the meta leader", () -> led(meta()));
         meters.gauge("meta.leaderless", "1 while this server knows no meta leader", () -> knowsMetaLeader() ? 0 : 1);
         meters.gauge("peers.offline", "Offline servers that share a group with this one", this::offlinePeers);
-        meters.gauge("catching.up", "Replicas of this server in catch-up or repair", () -> figures.get().catchingUp().size());
+        meters.gauge(
+                "catching.up",
+                "Replicas of this server in catch-up or repair",
+                () -> figures.get().catchingUp().size());
         meters.gauge("lag", "Largest lag, in committed entries, of this server or one of its followers", this::lag);
-        meters.counter("elections", "How often this server has become the leader of a group of streams", () -> figures.get().elections());
-        meters.timer("commit", "Time from proposing a block until a majority has it on disk", () -> figures.get().commits(), () -> figures.get().commitNanos());
+        meters.counter(
+                "elections",
+                "How often this server has become the leader of a group of streams",
+                () -> figures.get().elections());
+        meters.timer(
+                "commit",
+                "Time from proposing a block until a majority has it on disk",
+                () -> figures.get().commits(),
+                () -> figures.get().commitNanos());
     }
 
     private Stream<ClusterFigures.Group> groups() {
@@ -55,7 +65,9 @@ record ReplicationMeters(MeterGroup meters, Supplier<ClusterFigures> figures) {
     }
 
     private long lag() {
-        return groups().mapToLong(group -> group.replicas().stream().mapToLong(PeerInfo::lag).reduce(group.status().lag(), Math::max))
+        return groups().mapToLong(group -> group.replicas().stream()
+                        .mapToLong(PeerInfo::lag)
+                        .reduce(group.status().lag(), Math::max))
                 .max()
                 .orElse(0);
     }

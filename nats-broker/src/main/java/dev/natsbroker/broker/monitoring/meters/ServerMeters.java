@@ -16,7 +16,10 @@ record ServerMeters(ServersView view, MeterGroup meters) {
         bind("route", () -> view.routes(false).stream().map(RouteFigures::connection));
         bind("gateway", () -> gateways(view.gateways(false)));
         bind("leafnode", () -> view.leafNodes(false).stream().map(LeafFigures::connection));
-        meters.gauge("missing", "Configured or recently lost servers without a route", () -> view.missingServers().size());
+        meters.gauge(
+                "missing",
+                "Configured or recently lost servers without a route",
+                () -> view.missingServers().size());
         meters.counter("slow", "Servers disconnected as slow consumers", view::slowPeers);
         meters.counter("stale", "Servers disconnected for not answering PINGs", view::stalePeers);
     }
@@ -30,9 +33,23 @@ record ServerMeters(ServersView view, MeterGroup meters) {
     private void bind(String kind, Supplier<Stream<PeerFigures>> connections) {
         MeterGroup ofKind = meters.tagged("kind", kind);
         TrafficTotal total = new TrafficTotal(connections);
-        ofKind.gauge("connections", "Open connections to other servers", () -> connections.get().count());
-        ofKind.gauge("pending.bytes", "Bytes pending to other servers", () -> connections.get().mapToLong(PeerFigures::pendingBytes).sum());
-        ofKind.inAndOut("messages", "Messages received from other servers (in) and sent to them (out)", () -> total.read().inMessages(), () -> total.read().outMessages());
-        ofKind.inAndOut("message.bytes", "Headers and payload received from other servers (in) and sent to them (out)", () -> total.read().inBytes(), () -> total.read().outBytes());
+        ofKind.gauge(
+                "connections",
+                "Open connections to other servers",
+                () -> connections.get().count());
+        ofKind.gauge(
+                "pending.bytes",
+                "Bytes pending to other servers",
+                () -> connections.get().mapToLong(PeerFigures::pendingBytes).sum());
+        ofKind.inAndOut(
+                "messages",
+                "Messages received from other servers (in) and sent to them (out)",
+                () -> total.read().inMessages(),
+                () -> total.read().outMessages());
+        ofKind.inAndOut(
+                "message.bytes",
+                "Headers and payload received from other servers (in) and sent to them (out)",
+                () -> total.read().inBytes(),
+                () -> total.read().outBytes());
     }
 }

@@ -14,15 +14,15 @@ import java.util.stream.Stream;
  */
 final class TrafficTotal {
     private final Supplier<Stream<PeerFigures>> connections;
-private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
     /** By the number of the connection. */
     private Map<Long, PeerTraffic> open = Map.of();
 
     private PeerTraffic closed = PeerTraffic.NONE;
 
-TrafficTotal(Supplier<Stream<PeerFigures>> connections) {
-this.connections = connections;
-}
+    TrafficTotal(Supplier<Stream<PeerFigures>> connections) {
+        this.connections = connections;
+    }
 
     /** The total, including the current counts of the open connections; one thread reads them at a time, so that none counts twice. */
     PeerTraffic read() {

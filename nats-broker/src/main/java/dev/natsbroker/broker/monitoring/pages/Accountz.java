@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,8 @@ public final class Accountz {
      *
      * @param weight the cumulative percentage, including this destination
      */
-    public record Destination(String subject, int weight, @OmitEmpty @Nullable String cluster) {}
+    public record Destination(
+            String subject, int weight, @OmitEmpty @Nullable String cluster) {}
 
     private final BrokerView view;
 
@@ -67,11 +69,14 @@ public final class Accountz {
 
     private JsonObject detail(Account account) {
         List<Account> itself = List.of(account);
-        AccountOptions options = view.options().accounts().getOrDefault(account.name(), AccountOptions.of(account.name()));
+        AccountOptions options =
+                view.options().accounts().getOrDefault(account.name(), AccountOptions.of(account.name()));
         String token = view.accountToken(account.name());
         AccountClaims claims = AccountClaims.of(token);
-        List<JsonObject> exports = options.exports().stream().map(each -> export(each, claims)).toList();
-        List<JsonObject> imports = options.imports().stream().map(this::imported).toList();
+        List<JsonObject> exports =
+                options.exports().stream().map(each -> export(each, claims)).toList();
+        List<JsonObject> imports =
+                options.imports().stream().map(this::imported).toList();
         Instant now = view.now();
         return new JsonObject()
                 .with("account_name", account.name())
@@ -133,9 +138,10 @@ public final class Accountz {
     }
 
     private @Nullable JsonObject latencyOfExport(ImportOptions imported) {
-        return Stream.ofNullable(view.options().accounts().get(imported.account()))
+        return Optional.ofNullable(view.options().accounts().get(imported.account())).stream()
                 .flatMap(exporter -> exporter.exports().stream())
-                .filter(each -> each.kind() == SharedKind.SERVICE && Subjects.covers(each.subject(), imported.subject()))
+                .filter(each ->
+                        each.kind() == SharedKind.SERVICE && Subjects.covers(each.subject(), imported.subject()))
                 .findFirst()
                 .map(export -> latency(export.latency()))
                 .orElse(null);

@@ -94,7 +94,8 @@ public final class Accstatz {
     }
 
     /** All messages and bytes, and the parts that went over connections to other servers. */
-    private static JsonObject total(AccountTraffic.Count clients, Function<ConnectionKind, AccountTraffic.Count> byKind) {
+    private static JsonObject total(
+            AccountTraffic.Count clients, Function<ConnectionKind, AccountTraffic.Count> byKind) {
         AccountTraffic.Count gateways = byKind.apply(ConnectionKind.GATEWAY);
         AccountTraffic.Count routes = byKind.apply(ConnectionKind.ROUTE);
         AccountTraffic.Count leafs = byKind.apply(ConnectionKind.LEAF);

@@ -53,7 +53,10 @@ final class ConnectionMembers {
         JsonObject json = new JsonObject();
         return switch (wanted) {
             case NONE -> json;
-            case SUBJECTS -> json.withNonEmpty("subscriptions_list", all.map(SubscriptionDetail::subject).toList());
+            case SUBJECTS ->
+                json.withNonEmpty(
+                        "subscriptions_list",
+                        all.map(SubscriptionDetail::subject).toList());
             case DETAIL -> json.withNonEmpty("subscriptions_list_detail", all.toList());
         };
     }
@@ -71,7 +74,9 @@ final class ConnectionMembers {
         return new JsonObject()
                 .with("tls_version", tls.version().replace("TLSv", "")) // Java says TLSv1.3 where Go says 1.3
                 .with("tls_cipher_suite", tls.cipherSuite())
-                .withNonEmpty("tls_peer_certs", shown.stream().map(ConnectionMembers::certificate).toList())
+                .withNonEmpty(
+                        "tls_peer_certs",
+                        shown.stream().map(ConnectionMembers::certificate).toList())
                 .withNonEmpty("tls_first", tls.first());
     }
 

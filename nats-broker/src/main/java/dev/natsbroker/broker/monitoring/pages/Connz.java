@@ -29,7 +29,8 @@ record Connz(BrokerView view) {
         boolean exists = options.account().isEmpty() || view.accounts().find(options.account()) != null;
         List<ConnzRow> open = exists && options.state().includesOpen() ? open(options) : List.of();
         List<ConnzRow> closed = exists && options.state().includesClosed() ? closed(options) : List.of();
-        List<ConnzRow> rows = select(open, closed, options).sorted(options.sort().order(now)).toList();
+        List<ConnzRow> rows =
+                select(open, closed, options).sorted(options.sort().order(now)).toList();
         List<JsonObject> page = Paging.page(rows, options.offset(), options.limit()).stream()
                 .map(row -> connection(row, options, now))
                 .toList();
@@ -86,7 +87,9 @@ record Connz(BrokerView view) {
     /** Selects the connections of a user or MQTT client, and among them one by id, preferring an open one to a closed one. */
     private static Stream<ConnzRow> select(List<ConnzRow> open, List<ConnzRow> closed, ConnzOptions options) {
         Stream<ConnzRow> rows = Stream.concat(open.stream(), closed.stream()).filter(row -> isOfClient(row, options));
-        return options.cid() == 0 ? rows : rows.filter(row -> row.id() == options.cid()).limit(1);
+        return options.cid() == 0
+                ? rows
+                : rows.filter(row -> row.id() == options.cid()).limit(1);
     }
 
     private static boolean isOfClient(ConnzRow row, ConnzOptions options) {
@@ -99,7 +102,8 @@ record Connz(BrokerView view) {
         ClientSnapshot client = row.client();
         SignedUser signed = options.auth() ? client.signed() : null;
         boolean namesAccount = options.auth() && !client.account().equals(Account.DEFAULT_NAME);
-        Stream<SubscriptionDetail> subscriptions = client.subscriptionList().stream().map(row::detail);
+        Stream<SubscriptionDetail> subscriptions =
+                client.subscriptionList().stream().map(row::detail);
         return life(row, now)
                 .inline(traffic(row.traffic()))
                 .with("subscriptions", client.subscriptions())

@@ -31,7 +31,8 @@ record Leafz(BrokerView view) {
 
     private static JsonObject connection(LeafFigures leaf) {
         PeerFigures peer = leaf.connection();
-        List<String> subjects = peer.subscriptions().stream().map(PeerSubscription::subject).toList();
+        List<String> subjects =
+                peer.subscriptions().stream().map(PeerSubscription::subject).toList();
         String proxy = leaf.user() == null ? null : leaf.user().proxy();
         return new JsonObject()
                 .with("id", peer.id())

@@ -70,7 +70,7 @@ public final class MonitoringPages implements Pages {
             byPath.put(
                     IndexPage.SCRIPT, (query, counted) -> Page.resource("status.js", "text/javascript; charset=utf-8"));
         }
-        }
+    }
 
     private void addInternals(BrokerView view) {
         InternalPages internals = new InternalPages(view);

@@ -96,7 +96,8 @@ record PortsVarz(BrokerView view, CertificateExpiry certificates) {
                     .withNonEmpty("auth_timeout", seconds(options.authTimeout()))
                     .withNonEmpty("tls_timeout", tlsTimeout(tls));
         }
-        List<JsonObject> remotes = options.remotes().stream().map(PortsVarz::remote).toList();
+        List<JsonObject> remotes =
+                options.remotes().stream().map(PortsVarz::remote).toList();
         return leaf.withNonEmpty("tls_required", tls != null)
                 .withNonEmpty("tls_verify", tls != null && tls.verify())
                 .withNonEmpty("remotes", remotes)

@@ -24,7 +24,8 @@ record Routez(BrokerView view) {
         ServersView servers = view.servers();
         ClusterOptions options = view.options().cluster();
         List<RouteFigures> routes = servers == null ? List.of() : servers.routes(wanted != Query.Subscriptions.NONE);
-        List<JsonObject> shown = routes.stream().map(route -> connection(route, wanted, now)).toList();
+        List<JsonObject> shown =
+                routes.stream().map(route -> connection(route, wanted, now)).toList();
         return Page.json(new JsonObject()
                 .with("server_id", view.serverId())
                 .with("server_name", view.serverName())

@@ -59,10 +59,8 @@ record Subsz(BrokerView view) {
         }
     }
 
-    
-
     Page read(Query query) {
-Options options = Options.of(query);
+        Options options = Options.of(query);
         List<Account> accounts = view.accounts().all().stream()
                 .filter(account -> options.isOfAccount(account.name()))
                 .toList();

@@ -54,7 +54,9 @@ final class Varz {
         BrokerOptions options = view.options();
         LostConnections slow = LostConnections.slow(view);
         LostConnections stale = LostConnections.stale(view);
-        List<JsonObject> proxies = options.listen().trustedProxies().stream().map(ConnectionMembers::proxy).toList();
+        List<JsonObject> proxies = options.listen().trustedProxies().stream()
+                .map(ConnectionMembers::proxy)
+                .toList();
         return Page.json(identity(options.tls())
                 .inline(limits(options))
                 .inline(features(options))
@@ -124,7 +126,11 @@ final class Varz {
                 .with("leaf", ports.leaf())
                 .with("mqtt", mqtt == null ? Map.of() : mqtt.varz())
                 .with("websocket", ports.webSocket())
-                .with("jetstream", jetStream == null ? Map.of() : JetStreamVarz.of(jetStream).forVarz())
+                .with(
+                        "jetstream",
+                        jetStream == null
+                                ? Map.of()
+                                : JetStreamVarz.of(jetStream).forVarz())
                 .with("tls_timeout", PortsVarz.tlsTimeout(options.tls()))
                 .with("write_deadline", timing.writeDeadline().toNanos())
                 .withNonEmpty("write_timeout", PortsVarz.text(timing.writeTimeout()));
@@ -147,7 +153,10 @@ final class Varz {
     private JsonObject connections() {
         ServersView servers = view.servers();
         List<RouteFigures> routes = servers == null ? List.of() : servers.routes(false);
-        long remotes = routes.stream().map(route -> route.connection().serverId()).distinct().count();
+        long remotes = routes.stream()
+                .map(route -> route.connection().serverId())
+                .distinct()
+                .count();
         Traffic all = Traffic.of(view);
         PeerTraffic peers = servers == null ? PeerTraffic.NONE : servers.traffic();
         return new JsonObject()
@@ -155,7 +164,9 @@ final class Varz {
                 .with("total_connections", view.clients().accepted())
                 .with("routes", routes.size())
                 .with("remotes", remotes)
-                .with("leafnodes", servers == null ? 0 : servers.leafNodes(false).size())
+                .with(
+                        "leafnodes",
+                        servers == null ? 0 : servers.leafNodes(false).size())
                 .with("in_msgs", all.inMessages())
                 .with("in_bytes", all.inBytes())
                 .with("in_client_msgs", all.inMessages() - peers.inMessages())
@@ -170,10 +181,14 @@ final class Varz {
         IdentityOptions identity = options.identity();
         Account system = view.accounts().systemAccount();
         List<String> operators = options.authorization().operator().operators();
-        List<?> claims = operators.stream().map(token -> AccountClaims.of(token).claims()).toList();
+        List<?> claims = operators.stream()
+                .map(token -> AccountClaims.of(token).claims())
+                .toList();
         return new JsonObject()
                 .with("config_load_time", view.optionsLoadedAt())
-                .with("config_digest", Objects.requireNonNullElse(options.process().configDigest(), ""))
+                .with(
+                        "config_digest",
+                        Objects.requireNonNullElse(options.process().configDigest(), ""))
                 .withNonEmpty("tags", identity.tags())
                 .withNonEmpty("metadata", identity.metadata())
                 .with("feature_flags", identity.featureFlagsInForce())

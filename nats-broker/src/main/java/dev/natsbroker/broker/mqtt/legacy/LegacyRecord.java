@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptions the QoS of each subject
  * @param consumers the name of the consumer for each subject
  */
-public record LegacyRecord(String origin, boolean clean, Map<String, Integer> subscriptions, Map<String, String> consumers) {
+public record LegacyRecord(
+        String origin, boolean clean, Map<String, Integer> subscriptions, Map<String, String> consumers) {
 
     /** Marks the second consumer of {@code a/#}, which is for {@code a}. */
     private static final String PARENT_SUFFIX = " fwc";

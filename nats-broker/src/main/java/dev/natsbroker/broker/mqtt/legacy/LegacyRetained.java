@@ -24,7 +24,7 @@ public final class LegacyRetained {
 
     private record Stored(String subject, int flags, String msg) {}
 
-private final StoreClient store;
+    private final StoreClient store;
 
     /** A crash of nats-server can leave a replaced message behind. */
     private final Map<String, Long> newest = new HashMap<>();
@@ -48,7 +48,8 @@ private final StoreClient store;
         }
         Stored stored = GoJson.pick(entry.payload(), Stored.class);
         try {
-            return RetainedStore.messageOf(entry, stored.flags, "", Base64.getDecoder().decode(stored.msg));
+            return RetainedStore.messageOf(
+                    entry, stored.flags, "", Base64.getDecoder().decode(stored.msg));
         } catch (IllegalArgumentException notBase64) {
             return null;
         }
@@ -70,11 +71,11 @@ private final StoreClient store;
     }
 
     /** Empty if the entry is no retained message. */
-private static String subjectOf(MessageSnapshot entry) {
-return GoJson.pick(entry.payload(), Stored.class).subject;
-}
+    private static String subjectOf(MessageSnapshot entry) {
+        return GoJson.pick(entry.payload(), Stored.class).subject;
+    }
 
-private CompletableFuture<Void> forEach(long after, Function<MessageSnapshot, CompletableFuture<Void>> step) {
+    private CompletableFuture<Void> forEach(long after, Function<MessageSnapshot, CompletableFuture<Void>> step) {
         return store.page(MqttStreams.RETAINED, SUBJECT, after).thenCompose(page -> {
             long last = page.messages().stream()
                     .mapToLong(MessageSnapshot::storedSequence)

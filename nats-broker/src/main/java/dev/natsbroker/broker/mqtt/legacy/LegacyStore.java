@@ -56,14 +56,17 @@ public final class LegacyStore {
     /** The subscriptions of a record, each beginning where its consumers have stopped. */
     public CompletableFuture<List<LegacyRecord.Grant>> grantsOf(LegacyRecord record, long streamEnd) {
         Map<String, Long> floors = new HashMap<>();
-        return Stages.forEach(record.consumers().entrySet(), each -> ackFloor(each.getValue(), streamEnd).thenAccept(floor -> floors.put(each.getKey(), floor)))
+        return Stages.forEach(
+                        record.consumers().entrySet(),
+                        each -> ackFloor(each.getValue(), streamEnd)
+                                .thenAccept(floor -> floors.put(each.getKey(), floor)))
                 .thenApply(read -> record.grants(floors, streamEnd));
     }
 
     /** The sequence up to which a consumer needs no message; {@code otherwise} if it does not exist. */
     private CompletableFuture<Long> ackFloor(String consumer, long otherwise) {
         return store.call("CONSUMER.INFO." + MqttStreams.MESSAGES + '.' + consumer, null, Progress.class)
-.thenApply(info -> (info.numAckPending == 0 ? info.delivered : info.ackFloor).streamSeq)
+                .thenApply(info -> (info.numAckPending == 0 ? info.delivered : info.ackFloor).streamSeq)
                 .exceptionallyCompose(StoreException.on(
                         StoreException.Kind.NOT_FOUND, () -> CompletableFuture.completedFuture(otherwise)));
     }
@@ -86,9 +89,7 @@ public final class LegacyStore {
                 Base64.getDecoder().decode(stored.data));
         String subject = stored.subject;
         return new Unreleased(
-                Integer.parseInt(subject.substring(subject.lastIndexOf('.') + 1)),
-                subject + '.' + stored.seq,
-                message);
+                Integer.parseInt(subject.substring(subject.lastIndexOf('.') + 1)), subject + '.' + stored.seq, message);
     }
 
     /** Visits the packet ids that await their PUBCOMP, oldest first. */
@@ -112,11 +113,11 @@ public final class LegacyStore {
     /** These streams allow no Direct Get. */
     private CompletableFuture<Void> forEach(
             String stream, String filter, long after, Function<Entry, CompletableFuture<Void>> step) {
-        return unlessMissing(store.call("STREAM.MSG.GET." + stream, Map.of("seq", after + 1, "next_by_subj", filter), Found.class)
-.thenApply(Found::message)
-                .thenCompose(stored -> step.apply(stored)
-                        .thenCompose(done ->
-                                forEach(stream, filter, stored.seq, step))));
+        return unlessMissing(store.call(
+                        "STREAM.MSG.GET." + stream, Map.of("seq", after + 1, "next_by_subj", filter), Found.class)
+                .thenApply(Found::message)
+                .thenCompose(
+                        stored -> step.apply(stored).thenCompose(done -> forEach(stream, filter, stored.seq, step))));
     }
 
     private static CompletableFuture<Void> unlessMissing(CompletableFuture<?> request) {

@@ -34,7 +34,7 @@ final class MqttPort implements Part.Running {
     MqttPort(Part.Setup setup) {
         MqttCounters counters = new MqttCounters();
         view = setup.server().view();
-certificates = new CertificateExpiry(view);
+        certificates = new CertificateExpiry(view);
         mqtt = new MqttServer(view.clients(), view.loops(), view::options, view.serverId(), counters);
         listener = bind(setup.server(), mqtt, setup.tls());
         if (setup.webSocket() != null) {

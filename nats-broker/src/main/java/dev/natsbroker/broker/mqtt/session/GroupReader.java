@@ -62,7 +62,7 @@ final class GroupReader {
         this.consumer = consumer;
         this.receiver = receiver;
         this.onIdle = onIdle;
-this.pushes = new LegacyPushes(stores.client, consumer, receiver);
+        this.pushes = new LegacyPushes(stores.client, consumer, receiver);
         this.inbox = MessageStore.deliverSubject(stores.loop.uniqueId()) + '.';
         this.responses = stores.client.subscribe(inbox + '*', null, this::receiveResponse);
     }

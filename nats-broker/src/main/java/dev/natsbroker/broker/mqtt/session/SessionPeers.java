@@ -38,7 +38,7 @@ final class SessionPeers {
         this.self = self;
         this.hasOthers = hasOthers;
         this.prefix = "$MQTT.server." + ShortHash.of(domain.sessionPrefix()) + '.';
-this.legacy = new LegacyPeers(account, prefix);
+        this.legacy = new LegacyPeers(account, prefix);
     }
 
     SessionOwner self() {
@@ -102,5 +102,4 @@ this.legacy = new LegacyPeers(account, prefix);
                 ? new SessionOwner(NATS_SERVER, state.legacy.origin())
                 : state.owner;
     }
-
 }

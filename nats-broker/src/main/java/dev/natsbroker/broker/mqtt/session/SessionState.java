@@ -151,9 +151,7 @@ final class SessionState {
 
     /** The filters of its subscriptions, also of a record of nats-server that is not converted yet. */
     Stream<TopicFilter> topicFilters() {
-        Stream<String> texts = format == 0 && legacy != null
-                ? legacy.filters()
-                : subscriptions.keySet().stream();
+        Stream<String> texts = format == 0 && legacy != null ? legacy.filters() : subscriptions.keySet().stream();
         return texts.map(text -> Objects.requireNonNull(TopicFilter.parse(text)));
     }
 

@@ -28,14 +28,14 @@ public final class MqttStreams {
     private static final int REPLICAS_MAX = 3;
 
     /** Gives each message its own subject, in a stream of retained messages that has no limit for each subject. */
-public interface RetainedUpgrade {
-CompletableFuture<?> run(StoreClient store);
-}
+    public interface RetainedUpgrade {
+        CompletableFuture<?> run(StoreClient store);
+    }
 
-private final MqttLoop loop;
+    private final MqttLoop loop;
     private final StoreClient store;
     private final StoreDomain domain;
-private final RetainedUpgrade retainedUpgrade;
+    private final RetainedUpgrade retainedUpgrade;
     private @Nullable CompletableFuture<Void> check;
 
     /** The limits that this loop has last given to the stream of messages, or is giving to it. */
@@ -48,7 +48,7 @@ private final RetainedUpgrade retainedUpgrade;
         this.loop = loop;
         this.store = store;
         this.domain = domain;
-this.retainedUpgrade = retainedUpgrade;
+        this.retainedUpgrade = retainedUpgrade;
     }
 
     /** Completes when the streams exist. */

@@ -76,6 +76,8 @@ public final class RetainedStore {
     /** The message with the topic of an entry; null if it marks a removal. */
     public static @Nullable Publication messageOf(MessageSnapshot entry, int flags, String headers, byte[] payload) {
         String subject = entry.storedSubject().substring(MqttStreams.RETAINED_PREFIX.length());
-        return flags < 0 || payload.length == 0 ? null : new Publication(subject, PublishFlags.qos(flags), headers, payload);
+        return flags < 0 || payload.length == 0
+                ? null
+                : new Publication(subject, PublishFlags.qos(flags), headers, payload);
     }
 }

@@ -23,14 +23,25 @@ public final class SystemService implements Service {
         Environment environment = server.environment();
         ControlLane control = server.control();
         this.worker = environment.machine().occasionalThread("nats-system");
-        SystemContext context = new SystemContext(server.view(), server.log(), environment.machine().process(), control.lane(), control.intake("A request to the server"), control.publishers()::of, worker);
-        this.services = new SystemServices(context, () -> pages.pagesOf(server.view(), server.log()), new Nuid(environment.random())::next, administration);
+        SystemContext context = new SystemContext(
+                server.view(),
+                server.log(),
+                environment.machine().process(),
+                control.lane(),
+                control.intake("A request to the server"),
+                control.publishers()::of,
+                worker);
+        this.services = new SystemServices(
+                context,
+                () -> pages.pagesOf(server.view(), server.log()),
+                new Nuid(environment.random())::next,
+                administration);
         services.start();
     }
 
     public SystemServices services() {
-return services;
-}
+        return services;
+    }
 
     @Override
     public Runnable prepareReload(ServerConfiguration next) {

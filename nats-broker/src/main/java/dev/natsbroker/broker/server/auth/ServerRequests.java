@@ -154,7 +154,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         @Override
         public void receive(Message message) {
             String inbox = message.subjectText();
-byte[] body = message.copyPayload();
+            byte[] body = message.copyPayload();
             Question question = open.get(inbox);
             if (question == null) {
                 return; // a late or duplicate response

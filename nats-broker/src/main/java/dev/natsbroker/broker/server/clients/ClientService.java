@@ -22,7 +22,7 @@ public final class ClientService implements Service {
     private final BrokerView view;
     private final Supplier<ConnectionAdmission> admission;
     private final ConnectUrls urls = new ConnectUrls();
-private final List<Part.Running> parts = new CopyOnWriteArrayList<>();
+    private final List<Part.Running> parts = new CopyOnWriteArrayList<>();
 
     /** Held only briefly for a computation, so that event loops may take it. */
     private final ReentrantLock publishing = new ReentrantLock();
@@ -49,11 +49,11 @@ private final List<Part.Running> parts = new CopyOnWriteArrayList<>();
     }
 
     /** Keeps the settings of the clients of a part current, too. */
-public void include(Part.Running part) {
-parts.add(part);
-}
+    public void include(Part.Running part) {
+        parts.add(part);
+    }
 
-/** The addresses that INFO lists. Call {@link #announce} after a change. */
+    /** The addresses that INFO lists. Call {@link #announce} after a change. */
     public ConnectUrls urls() {
         return urls;
     }
@@ -92,7 +92,7 @@ parts.add(part);
                     options, info(options, options.listen().host(), view.clientAddress(), ConnectionType.STANDARD));
             InetSocketAddress webSocket = view.webSocketAddress();
             parts.forEach(Part.Running::configureClients);
-view.clients().reconfigure(standard, webSocket == null ? standard : webSocketSettings(options, webSocket));
+            view.clients().reconfigure(standard, webSocket == null ? standard : webSocketSettings(options, webSocket));
         } finally {
             publishing.unlock();
         }
@@ -112,5 +112,4 @@ view.clients().reconfigure(standard, webSocket == null ? standard : webSocketSet
     private ServerInfo info(BrokerOptions options, String host, InetSocketAddress address, ConnectionType type) {
         return Settings.info(view, options, host, address, admission.get().requirementsOf(type), urls.of(type));
     }
-
 }

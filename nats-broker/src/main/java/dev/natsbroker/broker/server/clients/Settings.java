@@ -45,7 +45,13 @@ public final class Settings {
     }
 
     /** The INFO of an open port, whose TLS and limits are those of {@code options}. */
-    public static ServerInfo info(BrokerView view, BrokerOptions options, String host, InetSocketAddress address, LoginRequirements login, List<String> connectUrls) {
+    public static ServerInfo info(
+            BrokerView view,
+            BrokerOptions options,
+            String host,
+            InetSocketAddress address,
+            LoginRequirements login,
+            List<String> connectUrls) {
         ServerInfo info = info(options, view.serverId(), host, address.getPort(), login, view.isLameDuck());
         String cluster = ReportedCluster.of(view);
         return cluster == null ? info : info.inCluster(cluster, connectUrls);

@@ -33,7 +33,8 @@ public interface Part {
             ServerContext server,
             @Nullable TlsSetup tls,
             Supplier<ConnectionAdmission> admission,
-            @Nullable WebSocketListener webSocket, SystemServices system) {}
+            @Nullable WebSocketListener webSocket,
+            SystemServices system) {}
 
     /** The name of its block in the configuration, and of its meters. */
     String name();
