@@ -1,22 +1,16 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.transport.Network;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /** Creates the dialers of routes, of gateways or of leaf nodes, and spreads their connections over the event loops. Not thread-safe. */
 public final class DialerFactory {
-    private final List<LoopContext> loops;
-    private final Network network;
-    private final RandomGenerator random;
+    private final PeerHost host;
     private int nextLoop;
 
-    /** A factory whose connections are served by {@code loops}; the first one owns the dialers. */
-    public DialerFactory(List<LoopContext> loops, Network network, RandomGenerator random) {
-        this.loops = loops;
-        this.network = network;
-        this.random = random;
+    /** A factory for the loops of {@code host}. */
+    public DialerFactory(PeerHost host) {
+        this.host = host;
     }
 
     /**
@@ -26,7 +20,8 @@ public final class DialerFactory {
      * @param hasBackoff whether the delay doubles with each failed attempt
      */
     public Dialer create(long delayNanos, boolean hasBackoff, Dialer.Target target) {
+        List<LoopContext> loops = host.network().contexts();
         LoopContext serving = loops.get(nextLoop++ % loops.size());
-        return new Dialer(loops.get(0), serving, network, random, delayNanos, hasBackoff, target);
+        return new Dialer(host.owner(), serving, host.network(), host.random(), delayNanos, hasBackoff, target);
     }
 }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ControlLines;
@@ -28,6 +29,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,18 +61,12 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private long inMessages;
     private long inBytes;
 
-    /** Creates the session of a connection. */
-    @FunctionalInterface
-    public interface SessionMaker {
-        /** The session of {@code connection}, whose socket is not open yet. */
-        PeerSession make(PeerConnection connection);
-    }
-
     /**
      * Creates a connection.
      *
      * @param kind the connection type in log lines, for example {@code Router}
      * @param address the remote address
+     * @param sessions creates the session of the connection, whose socket is not open yet
      */
     public PeerConnection(
             PeerHost host,
@@ -78,7 +74,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
             PeerLimits limits,
             LoopContext loop,
             InetSocketAddress address,
-            SessionMaker sessions) {
+            Function<PeerConnection, PeerSession> sessions) {
         super(loop, limits.link());
         this.id = host.nextId();
         this.kind = kind;
@@ -93,7 +89,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         this.throttle = new Throttle(this, host.clock());
         this.start = Moment.now(host.clock());
         this.lastReadNanos = host.clock().nanoTime();
-        this.session = sessions.make(this);
+        this.session = sessions.apply(this);
         this.compression = new PeerCompression(this, host, session::compressionOptions);
     }
 
@@ -176,7 +172,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Upgrades an outbound connection to a WebSocket at {@code uri}; the session reads the payload of its frames. */
     public void startWebSocket(URI uri) {
         WebSocketUpgrade.begin(link.context().channel(), PeerSocket.HANDLER, uri, this, why -> {
-            host.log().error(label() + why);
+            logError(why);
             close(CloseReason.WRONG_PORT);
         });
     }
@@ -231,6 +227,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return decoder.decode(session, decoderState, bytes, from, to, hasMore);
     }
 
+    /** The queue names of the message that is being decoded. */
+    public QueueNames queues() {
+        return decoder.queues();
+    }
+
     @Override
     public boolean isWaiting() {
         return !session.isDecoding();
@@ -246,12 +247,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         close(CloseReason.CLIENT_CLOSED);
     }
 
-    /** Counts a message from the other server with {@code bytes} of headers and payload. */
-    public void countReceived(int bytes) {
-        countReceived(1, bytes);
-    }
-
-    /** Counts the messages of a pack, with {@code bytes} of headers and payload in all. */
+    /** Counts messages from the other server, with {@code bytes} of headers and payload in all. */
     public void countReceived(int messages, int bytes) {
         inMessages += messages;
         inBytes += bytes;
@@ -324,22 +320,16 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Sends the error {@code text} and closes the connection. */
     public void fail(String text, CloseReason reason) {
         if (!isClosing()) {
-            host.log().error(label() + text);
+            logError(text);
             send(ControlLines.error(text));
             close(reason);
         }
     }
 
-    /** Logs a protocol violation and closes the connection, without sending an error. */
-    void endMalformed(String problem) {
-        host.log().error(label() + problem);
-        close(CloseReason.PROTOCOL_VIOLATION);
-    }
-
     @Override
     protected void onClose(CloseReason reason) {
         throttle.close();
-        host.log().info(label() + kind + " connection closed: " + reason.text());
+        logInfo(kind + " connection closed: " + reason.text());
         loop.timers().cancel(handshakeTimer);
         liveness.stop();
         inbound.discard();
@@ -352,7 +342,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
         if (!(cause instanceof IOException)) {
-            host.log().error(label() + kind + " connection failed: " + cause);
+            logError(kind + " connection failed: " + cause);
         }
         abort(CloseReason.READ_ERROR);
     }
@@ -396,6 +386,16 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         host.log().debug(label() + text);
     }
 
+    /** Writes an info line about this connection. */
+    public void logInfo(String text) {
+        host.log().info(label() + text);
+    }
+
+    /** Writes an error line about this connection. */
+    public void logError(String text) {
+        host.log().error(label() + text);
+    }
+
     /** The last measured round-trip time, 0 if there is none. Any thread. */
     public long rttNanos() {
         return liveness.rttNanos();
@@ -410,10 +410,9 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
      * Returns the statistics for monitoring. Any thread.
      *
      * @param peer the other server's INFO
-     * @param subscriptionCount how many subscriptions it has announced
-     * @param subscriptions the subscriptions, if requested
+     * @param announced its interest in each account
      */
-    public PeerFigures figures(PeerHandshake peer, int subscriptionCount, List<PeerSubscription> subscriptions) {
+    public PeerFigures figures(PeerHandshake peer, List<RemoteInterest> announced, boolean withSubscriptions) {
         Moment now = Moment.now(host.clock());
         return new PeerFigures(
                 id,
@@ -426,8 +425,10 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
                 liveness.rttNanos(),
                 link.pendingBytes(),
                 traffic(),
-                subscriptionCount,
-                subscriptions,
+                announced.stream().mapToInt(RemoteInterest::size).sum(),
+                withSubscriptions
+                        ? announced.stream().flatMap(RemoteInterest::list).toList()
+                        : List.of(),
                 tls,
                 compression.text(),
                 throttle.status());

@@ -1,10 +1,12 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -140,6 +142,13 @@ public final class PeerHandshake {
             rules.deny().forEach(field.putArray("deny")::add);
         }
         return new PeerHandshake(changed);
+    }
+
+    /** Returns a copy with the user and the password of {@code login}, if there is one. */
+    public PeerHandshake withLogin(@Nullable ServerLogin login) {
+        return login == null
+                ? this
+                : with("user", login.user()).with("pass", Objects.requireNonNullElse(login.password(), ""));
     }
 
     /** Returns a copy updated with the fields that differ between {@code before} and {@code after}. */

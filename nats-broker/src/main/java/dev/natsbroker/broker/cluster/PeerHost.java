@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.PinnedKeys;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
@@ -8,6 +9,7 @@ import dev.natsbroker.broker.protocol.PeerDecoder;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.s2.S2Encoder;
+import dev.natsbroker.broker.transport.Network;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The services that all connections to other servers share. Thread-safe. */
 public final class PeerHost {
+    private static final String NAME_CHARACTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+
+    private final Accounts accounts;
+    private final Network network;
     private final BrokerClock clock;
     private final ServerLog log;
     private final RandomGenerator random;
@@ -36,7 +42,16 @@ public final class PeerHost {
      * @param ids generates connection IDs, shared with clients
      * @param slowLogins runs expensive password checks
      */
-    public PeerHost(BrokerClock clock, ServerLog log, RandomGenerator random, LongSupplier ids, Executor slowLogins) {
+    public PeerHost(
+            Accounts accounts,
+            Network network,
+            BrokerClock clock,
+            ServerLog log,
+            RandomGenerator random,
+            LongSupplier ids,
+            Executor slowLogins) {
+        this.accounts = accounts;
+        this.network = network;
         this.clock = clock;
         this.log = log;
         this.random = random;
@@ -53,7 +68,7 @@ public final class PeerHost {
     }
 
     /** The decoder that the connections of {@code loop} share. */
-    public PeerDecoder decoderOf(LoopContext loop) {
+    PeerDecoder decoderOf(LoopContext loop) {
         return decoders.computeIfAbsent(loop, each -> new PeerDecoder());
     }
 
@@ -77,6 +92,21 @@ public final class PeerHost {
         return slowLogins;
     }
 
+    /** The accounts of this server. */
+    public Accounts accounts() {
+        return accounts;
+    }
+
+    /** Opens the sockets. */
+    public Network network() {
+        return network;
+    }
+
+    /** The event loop that owns the dialers, and the sets of servers and clusters. */
+    public LoopContext owner() {
+        return network.contexts().get(0);
+    }
+
     /** The broker's clock. */
     public BrokerClock clock() {
         return clock;
@@ -90,6 +120,15 @@ public final class PeerHost {
     /** A thread-safe random generator. */
     public RandomGenerator random() {
         return random;
+    }
+
+    /** A random text of letters and digits. */
+    public String randomName(int length) {
+        StringBuilder name = new StringBuilder(length);
+        for (int i = 0; i < length; i++) {
+            name.append(NAME_CHARACTERS.charAt(random.nextInt(NAME_CHARACTERS.length())));
+        }
+        return name.toString();
     }
 
     /**

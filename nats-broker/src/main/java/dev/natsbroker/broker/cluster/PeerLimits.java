@@ -1,6 +1,10 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.link.LinkLimits;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timeouts and limits of a connection to another server.
@@ -9,9 +13,35 @@ import dev.natsbroker.broker.link.LinkLimits;
  * @param pingNanos the PING interval
  * @param pingMax the maximum number of outstanding PINGs
  * @param handshakeNanos the handshake timeout
+ * @param maxControlLine the limit for control lines, in bytes
  */
-public record PeerLimits(LinkLimits link, long pingNanos, int pingMax, long handshakeNanos) {
+public record PeerLimits(LinkLimits link, long pingNanos, int pingMax, long handshakeNanos, int maxControlLine) {
     private static final long DEFAULT_MAX_PENDING = 64 << 20;
+
+    /** The limit for control lines between servers, as a multiple of the limit for clients. */
+    private static final int LINE_FACTOR = 16;
+
+    /**
+     * The limits of one kind of connection.
+     *
+     * @param writeDeadline null for that of the clients
+     */
+    public static PeerLimits of(
+            BrokerOptions options, @Nullable Duration writeDeadline, Duration ping, int pingMax, Duration handshake) {
+        Duration deadline =
+                Objects.requireNonNullElse(writeDeadline, options.timing().writeDeadline());
+        return new PeerLimits(
+                new LinkLimits(options.limits().maxPendingBytes(), deadline.toNanos(), true, true),
+                ping.toNanos(),
+                pingMax,
+                handshake.toNanos(),
+                options.limits().maxControlLineBytes() * LINE_FACTOR);
+    }
+
+    /** Returns a copy with another handshake timeout. */
+    public PeerLimits withHandshakeNanos(long nanos) {
+        return new PeerLimits(link, pingNanos, pingMax, nanos, maxControlLine);
+    }
 
     /**
      * The maximum message size on a route or gateway. {@code max_payload} is enforced by the publisher's server. Still, no server sends a

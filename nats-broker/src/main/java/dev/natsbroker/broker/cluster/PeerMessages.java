@@ -86,9 +86,9 @@ public final class PeerMessages {
         }
     }
 
-    /** Appends only the payload, for a server that does not support headers. */
-    public void appendWithoutHeaders(Staging target, Message message, QueueNames queues) {
-        if (message.headersLength() == 0) {
+    /** Appends {@code message}, or only its payload for a server that does not support headers. */
+    public void append(Staging target, Message message, QueueNames queues, boolean withHeaders) {
+        if (withHeaders || message.headersLength() == 0) {
             append(target, message, queues);
         } else {
             appendInParts(target, message, queues, 0);

@@ -6,50 +6,104 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.PeerOperations;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import org.jspecify.annotations.Nullable;
 
 /** Handles the protocol operations of another server, depending on the connection type. Called on the connection's event loop. */
-public interface PeerSession extends PeerOperations {
+public abstract class PeerSession implements PeerOperations {
+
+    protected final PeerConnection connection;
+    private boolean isDeciding;
+
+    /** The session of {@code connection}. */
+    protected PeerSession(PeerConnection connection) {
+        this.connection = connection;
+    }
     /** The connection that the operations come from. */
-    PeerConnection connection();
+    public final PeerConnection connection() {
+        return connection;
+    }
+
+    /** The limits that currently apply to this kind of connection. */
+    protected abstract PeerLimits limits();
 
     /** The compression that is currently configured for this connection. */
-    default CompressionOptions compressionOptions() {
+    public CompressionOptions compressionOptions() {
         return CompressionOptions.of(CompressionMode.OFF);
     }
 
     /** The socket is open and TLS, if used, is established, so the first lines may be sent. */
-    void opened();
+    public abstract void opened();
 
     /** TLS is established, after the first lines were exchanged in plain text. */
-    default void secured() {
+    public void secured() {
         // Only the soliciting server has to act on this.
     }
 
     /** The handshake did not complete in time. */
-    default void handshakeTimedOut() {
-        connection().fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+    public void handshakeTimedOut() {
+        connection.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+    }
+
+    /** Suspends decoding of the remote server's input while a decision is pending. */
+    protected final void decide() {
+        isDeciding = true;
+    }
+
+    /** Resumes decoding after the decision. */
+    protected final void decided() {
+        isDeciding = false;
     }
 
     @Override
-    default void onPing() {
-        connection().send(ControlLines.PONG);
+    public boolean isDecoding() {
+        return !connection.isClosing() && !isDeciding;
+    }
+
+    /** Whether the connection is closed or closing. Any thread. */
+    public final boolean isClosing() {
+        return connection.isClosing();
+    }
+
+    /** Parses the JSON of INFO or CONNECT; if it is invalid, closes the connection and returns null. */
+    protected final @Nullable PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
+        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
+        if (said == null) {
+            onMalformed(verb + " that is not a JSON object");
+        }
+        return said;
     }
 
     @Override
-    default void onPong() {
-        connection().pong();
+    public final int maxControlLine() {
+        return limits().maxControlLine();
     }
 
     @Override
-    default void onViolation(ProtocolError error) {
-        connection().fail(error);
+    public int maxPayload() {
+        return limits().maxPayload();
     }
 
     @Override
-    default void onMalformed(String problem) {
-        connection().endMalformed(problem);
+    public void onPing() {
+        connection.send(ControlLines.PONG);
+    }
+
+    @Override
+    public void onPong() {
+        connection.pong();
+    }
+
+    @Override
+    public void onViolation(ProtocolError error) {
+        connection.fail(error);
+    }
+
+    @Override
+    public void onMalformed(String problem) {
+        connection.logError(problem);
+        connection.close(CloseReason.PROTOCOL_VIOLATION); // without sending an error
     }
 
     /** The connection has closed. Called once. */
-    void ended(CloseReason reason);
+    public abstract void ended(CloseReason reason);
 }

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.InterestKey;
+import java.util.stream.Stream;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Subscription;
@@ -23,6 +25,7 @@ public final class RemoteInterest {
     /** The number of subscriptions that are removed before yielding to the event loop. */
     private static final int REMOVED_AT_ONCE = 1_000;
 
+    private final String account;
     private final Interest interest;
     private final LinkSink link;
     private final LoopContext loop;
@@ -34,16 +37,21 @@ public final class RemoteInterest {
      *
      * @param link forwards the messages for the remote subscribers
      */
-    public RemoteInterest(Interest interest, LinkSink link, PeerConnection connection) {
-        this.interest = interest;
+    public RemoteInterest(Account account, LinkSink link, PeerConnection connection) {
+        this.account = account.name();
+        this.interest = account.interest();
         this.link = link;
         this.loop = connection.loop();
         this.budget = connection.interestBudget();
     }
 
+    static InterestKey keyOf(PeerInterest said) {
+        return new InterestKey(said.subject(), said.queue(), said.origin());
+    }
+
     /** Adds or updates a remote subscription. */
     public void set(PeerInterest said) {
-        InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
+        InterestKey key = keyOf(said);
         Subscription present = subscriptions.get(key);
         if (present == null) {
             if (!budget.reserve(key)) {
@@ -60,7 +68,7 @@ public final class RemoteInterest {
 
     /** Removes a remote subscription. */
     public void remove(PeerInterest said) {
-        InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
+        InterestKey key = keyOf(said);
         Subscription gone = subscriptions.remove(key);
         if (gone != null) {
             budget.release(key);
@@ -84,10 +92,9 @@ public final class RemoteInterest {
     }
 
     /** The subscriptions, for monitoring. Any thread. */
-    public List<PeerSubscription> list(String account) {
+    Stream<PeerSubscription> list() {
         return subscriptions.values().stream()
-                .map(each -> new PeerSubscription(account, text(each.subject()), queueOf(each)))
-                .toList();
+                .map(each -> new PeerSubscription(account, text(each.subject()), queueOf(each)));
     }
 
     private static @Nullable String queueOf(Subscription subscription) {

@@ -21,13 +21,9 @@ public final class UnknownAccounts {
         this.budget = connection.interestBudget();
     }
 
-    private static InterestKey keyOf(PeerInterest interest) {
-        return new InterestKey(interest.subject(), interest.queue(), interest.origin());
-    }
-
     /** Adds or updates a remote subscription. */
     public void set(String account, PeerInterest interest) {
-        InterestKey key = keyOf(interest);
+        InterestKey key = RemoteInterest.keyOf(interest);
         if (accounts.getOrDefault(account, Map.of()).containsKey(key) || budget.reserve(key)) {
             accounts.computeIfAbsent(account, missing -> new HashMap<>()).put(key, interest);
         }
@@ -36,8 +32,8 @@ public final class UnknownAccounts {
     /** Removes a remote subscription. */
     public void remove(String account, PeerInterest interest) {
         Map<InterestKey, PeerInterest> known = accounts.get(account);
-        if (known != null && known.remove(keyOf(interest)) != null) {
-            budget.release(keyOf(interest));
+        if (known != null && known.remove(RemoteInterest.keyOf(interest)) != null) {
+            budget.release(RemoteInterest.keyOf(interest));
             if (known.isEmpty()) {
                 accounts.remove(account);
             }

@@ -38,12 +38,11 @@ final class GatewayLink implements LinkedSink {
     private final Map<String, byte[]> replies = new ConcurrentHashMap<>();
 
     /** @param replyPrefix the prefix for the reply subjects of this server's requests */
-    GatewayLink(
-            OutboundGateway gateway, OutboundLink link, Account account, RecentInterest recent, byte[] replyPrefix) {
+    GatewayLink(OutboundGateway gateway, Account account, RecentInterest recent, byte[] replyPrefix) {
         this.gateway = gateway;
-        this.link = link;
+        this.link = gateway.connection().link();
         this.account = account;
-        this.remote = new RemoteInterest(account.interest(), this, gateway.connection());
+        this.remote = new RemoteInterest(account, this, gateway.connection());
         this.recent = recent;
         this.messages = PeerMessages.ofRoute((account.name() + ' ').getBytes(StandardCharsets.UTF_8));
         this.requests = messages.withReplyPrefix(replyPrefix);
@@ -111,18 +110,11 @@ final class GatewayLink implements LinkedSink {
             int offset = message.subjectOffset();
             int length = message.subjectLength();
             message.reroute(reply, 0, reply.length);
-            append(messages, target, message, queues);
+            messages.append(target, message, queues, gateway.takesHeaders());
             message.reroute(buffer, offset, length); // restored for the next receiver
         } else {
-            append(message.hasReply() && recent.hasReplyOf(message) ? requests : messages, target, message, queues);
-        }
-    }
-
-    private void append(PeerMessages form, Staging target, Message message, QueueNames queues) {
-        if (gateway.takesHeaders()) {
-            form.append(target, message, queues);
-        } else {
-            form.appendWithoutHeaders(target, message, queues);
+            PeerMessages form = message.hasReply() && recent.hasReplyOf(message) ? requests : messages;
+            form.append(target, message, queues, gateway.takesHeaders());
         }
     }
 

@@ -8,21 +8,26 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
+import dev.natsbroker.broker.cluster.PeerLimits;
+import dev.natsbroker.broker.cluster.PeerLogin;
+import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
-import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.transport.BindFailedException;
+import dev.natsbroker.broker.transport.PeerTls;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,27 +40,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains this server's gateway connections: one outbound connection to each remote cluster, and the inbound connections from their servers.
+ * The gateway listener and its connections: one outbound connection to each remote cluster, and the inbound connections from their servers.
  *
  * <p>The set of clusters is owned by one event loop; everything else may be queried from any thread.
  */
-public final class Gateways {
+public final class Gateways implements AutoCloseable {
     /** The commands in the field {@code gateway_cmd} of INFO. */
     static final int GOSSIP = 1;
 
     static final int ALL_INTEREST_BEGINS = 2;
     static final int ALL_INTEREST_ENDS = 3;
 
-    /** The limit for control lines between servers, as a multiple of the limit for clients. */
-    private static final int LINE_FACTOR = 16;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(15);
 
     private static final String KIND = "Gateway";
 
     private final PeerHost host;
-    private final Accounts accounts;
+    private final PeerPort port;
+
+    /** The INFO fields that this server sends to all other servers. */
+    private final PeerHandshake info;
+
+    private final String ownName;
     private final LoopContext owner;
     private final DialerFactory dialers;
-    private volatile GatewaySettings settings;
+    private volatile Settings settings;
     private final GatewayEvents events;
     private final byte[] replyPrefix;
     private final Map<String, RemoteCluster> remotes = new ConcurrentSkipListMap<>();
@@ -64,32 +74,70 @@ public final class Gateways {
     private volatile boolean isStopped;
 
     /**
-     * The gateways of one server.
+     * What a reload replaces.
      *
-     * @param loops serve the connections; the first loop owns this object
+     * @param tls the TLS of all gateways, or null for plain text
      */
-    Gateways(
-            PeerHost host,
-            Accounts accounts,
-            List<LoopContext> loops,
-            Network network,
-            GatewaySettings settings,
-            GatewayEvents events) {
-        this.host = host;
-        this.accounts = accounts;
-        this.owner = loops.get(0);
-        this.dialers = new DialerFactory(loops, network, host.random());
-        this.settings = settings;
-        this.events = events;
-        this.replyPrefix =
-                GatewayReplies.prefix(settings.name(), settings.info().serverId());
+    private record Settings(
+            GatewayOptions options,
+            PeerLimits limits,
+            @Nullable PeerTls tls) {
+
+        /** The authentication of inbound connections. */
+        PeerLogin login() {
+            List<ServerUrl> known = options.remotes().stream()
+                    .flatMap(remote -> remote.urls().stream())
+                    .toList();
+            return new PeerLogin(options.login(), options.tls(), known);
+        }
     }
 
-    /** Applies new settings to future connections. */
-    void apply(GatewaySettings changed) {
-        GatewaySettings before = settings;
-        settings = changed;
-        host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
+    /**
+     * Binds the listener; connections are accepted and solicited once {@link #start} is called.
+     *
+     * @param self the INFO fields that this server sends to all other servers
+     * @throws BindFailedException if the address cannot be listened on
+     */
+    public Gateways(BrokerOptions options, PeerHandshake self, PeerHost host, GatewayEvents events) {
+        GatewayOptions gateway = options.gateway();
+        this.host = host;
+        this.port = PeerPort.open(gateway.host(), gateway.port(), host.network());
+        this.info =
+                self.with("host", gateway.host()).with("port", port.address().getPort());
+        this.ownName = Objects.requireNonNull(gateway.name());
+        this.owner = host.owner();
+        this.dialers = new DialerFactory(host);
+        this.settings = settingsOf(options, host);
+        this.events = events;
+        this.replyPrefix = GatewayReplies.prefix(ownName, info.serverId());
+    }
+
+    private static Settings settingsOf(BrokerOptions options, PeerHost host) {
+        GatewayOptions gateway = options.gateway();
+        Duration ping = options.timing().pingInterval();
+        PeerLimits limits = PeerLimits.of(
+                options,
+                gateway.writeDeadline(),
+                ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping,
+                options.timing().pingMax(),
+                Objects.requireNonNullElse(gateway.timeout(), DEFAULT_TIMEOUT));
+        return new Settings(
+                gateway, limits, gateway.tls() == null ? null : new PeerTls(gateway.tls(), host.clock(), host.log()));
+    }
+
+    /** Loads the certificates, and returns the action that applies them to future connections. */
+    public Runnable prepare(BrokerOptions options) {
+        Settings changed = settingsOf(options, host);
+        return () -> {
+            Settings before = settings;
+            settings = changed;
+            host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
+        };
+    }
+
+    /** The listen address. */
+    public InetSocketAddress address() {
+        return port.address();
     }
 
     // ---- queries of connections ----
@@ -108,29 +156,15 @@ public final class Gateways {
 
     /** The name of this server's cluster. */
     String name() {
-        return settings.name();
+        return ownName;
     }
 
-    int maxControlLine() {
-        return settings.maxControlLine() * LINE_FACTOR;
+    PeerLimits limits() {
+        return settings.limits();
     }
 
-    int maxPayload() {
-        return settings.limits().maxPayload();
-    }
-
-    Collection<Account> accounts() {
-        return accounts.all();
-    }
-
-    @Nullable
-    Account account(String name) {
-        return accounts.find(name);
-    }
-
-    /** The queue names of the current message in the decoder of {@code loop}. */
-    QueueNames queuesOf(LoopContext loop) {
-        return host.decoderOf(loop).queues();
+    Accounts accounts() {
+        return host.accounts();
     }
 
     /** The prefix for the reply subjects of this server's requests. */
@@ -145,8 +179,7 @@ public final class Gateways {
     /** This server's INFO. */
     PeerHandshake introduction() {
         List<String> urls = events.gatewayUrls();
-        return settings.info()
-                .with("auth_required", options().login() != null)
+        return info.with("auth_required", options().login() != null)
                 .with("tls_required", settings.tls() != null)
                 .with("tls_verify", settings.tls() != null)
                 .with("gateway", name())
@@ -162,25 +195,22 @@ public final class Gateways {
                 .withAlways("echo", false)
                 .withAlways("verbose", false)
                 .withAlways("pedantic", false)
-                .with("user", login == null ? "" : login.user())
-                .with("pass", login == null || login.password() == null ? "" : login.password())
+                .withLogin(login)
                 .withAlways("tls_required", settings.tls() != null)
-                .with("name", settings.info().serverId())
+                .with("name", info.serverId())
                 .with("gateway", name());
     }
 
     /** An INFO with a gateway command for {@code account}. */
     PeerHandshake command(int command, Account account) {
         byte[] name = account.name().getBytes(StandardCharsets.UTF_8);
-        return settings.info()
-                .with("gateway", name())
+        return info.with("gateway", name())
                 .with("gateway_cmd", command)
                 .with("gateway_cmd_payload", Base64.getEncoder().encodeToString(name));
     }
 
     private PeerHandshake gossip(RemoteCluster cluster) {
-        return settings.info()
-                .with("gateway", cluster.name())
+        return info.with("gateway", cluster.name())
                 .with("gateway_urls", cluster.addresses())
                 .with("gateway_cmd", GOSSIP);
     }
@@ -288,15 +318,16 @@ public final class Gateways {
         inbound.remove(gateway);
     }
 
+    private List<OutboundGateway> outbound() {
+        return remotes.values().stream()
+                .map(RemoteCluster::connection)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** Ranks the clusters by round-trip time, so that queue groups are served by the nearest cluster. */
     void ranksChanged() {
-        List<OutboundGateway> all = new ArrayList<>();
-        for (RemoteCluster remote : remotes.values()) {
-            OutboundGateway connection = remote.connection();
-            if (connection != null) {
-                all.add(connection);
-            }
-        }
+        List<OutboundGateway> all = new ArrayList<>(outbound());
         all.sort(Comparator.comparingLong(each -> each.connection().rttNanos()));
         for (int i = 0; i < all.size(); i++) {
             all.get(i).rank(i);
@@ -308,10 +339,7 @@ public final class Gateways {
     /** Handles a new account. Any thread. */
     public void accountAdded(Account account) {
         inbound.forEach(gateway -> gateway.connection().loop().run(() -> gateway.announce(account)));
-        remotes.values().stream()
-                .map(RemoteCluster::connection)
-                .filter(Objects::nonNull)
-                .forEach(gateway -> gateway.connection().loop().run(() -> gateway.renew(account)));
+        outbound().forEach(gateway -> gateway.connection().loop().run(() -> gateway.renew(account)));
     }
 
     /** Sends the updated gateway URLs to the other clusters after a server joined or left this one, so that they can fail over. Any thread. */
@@ -342,8 +370,9 @@ public final class Gateways {
         }
     }
 
-    /** Connects to the configured clusters. */
-    void start() {
+    /** Starts accepting gateway connections, and connects to the configured clusters. */
+    public void start() {
+        port.accept(socket -> opened(socket, null));
         owner.run(() -> options().remotes().forEach(remote -> {
             if (!remote.name().equals(name())) {
                 add(remote.name(), remote.urls(), true).dialer().start(0);
@@ -351,8 +380,10 @@ public final class Gateways {
         }));
     }
 
-    /** Stops dialing, and closes all connections. */
-    void stop() {
+    /** Stops dialing, and closes the port and all connections. */
+    @Override
+    public void close() {
+        port.close();
         isStopped = true;
         owner.run(() -> remotes.values().forEach(remote -> {
             remote.dialer().stop();
@@ -367,9 +398,9 @@ public final class Gateways {
     /** The connections, for monitoring. Any thread. */
     public GatewayFigures figures(boolean withSubscriptions) {
         Map<String, GatewayFigures.Outbound> outbound = new TreeMap<>();
-        for (RemoteCluster remote : remotes.values()) {
-            OutboundGateway connection = remote.connection();
-            PeerFigures figures = connection == null ? null : connection.figures(withSubscriptions);
+        for (OutboundGateway gateway : outbound()) {
+            RemoteCluster remote = gateway.cluster();
+            PeerFigures figures = gateway.figures(withSubscriptions);
             if (figures != null) {
                 outbound.put(remote.name(), new GatewayFigures.Outbound(remote.isConfigured(), figures));
             }

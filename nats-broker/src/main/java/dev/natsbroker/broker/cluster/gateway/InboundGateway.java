@@ -57,7 +57,7 @@ final class InboundGateway extends Gateway {
 
     InboundGateway(PeerConnection connection, Gateways gateways) {
         super(connection, gateways);
-        this.source = MessageSource.ofServer(ConnectionKind.GATEWAY, null, gateways.queuesOf(connection.loop()));
+        this.source = MessageSource.ofServer(ConnectionKind.GATEWAY, null, connection.queues());
         this.announcer = new InterestAnnouncer(connection.link());
         this.unwanted = new UnwantedAccounts(connection);
     }
@@ -68,16 +68,16 @@ final class InboundGateway extends Gateway {
     }
 
     private void introduce() {
-        PeerHandshake introduction = gateways().introduction();
+        PeerHandshake introduction = gateways.introduction();
         advertisedUrls = introduction.texts("gateway_urls");
-        connection().send(introduction.line("INFO"));
+        connection.send(introduction.line("INFO"));
     }
 
     /** Resends INFO if the servers of this cluster have changed since it was last sent. */
     void introduceAgain() {
-        if (!isClosing() && !advertisedUrls.equals(gateways().events().gatewayUrls())) {
+        if (!isClosing() && !advertisedUrls.equals(gateways.events().gatewayUrls())) {
             introduce();
-            connection().flush();
+            connection.flush();
         }
     }
 
@@ -93,26 +93,21 @@ final class InboundGateway extends Gateway {
             return;
         }
         decide();
-        gateways()
-                .check(
-                        said,
-                        connection().tls(),
-                        rejection -> connection().loop().run(() -> checked(rejection)));
+        gateways.check(said, connection.tls(), rejection -> connection.loop().run(() -> checked(rejection)));
     }
 
     private void checked(@Nullable String rejection) {
         decided();
         hasConnected = true;
         if (rejection == null) {
-            connection().resumeDecoding();
+            connection.resumeDecoding();
         } else {
-            connection()
-                    .fail(
-                            rejection,
-                            rejection.equals(ProtocolError.AUTHORIZATION_VIOLATION.text())
-                                    ? CloseReason.AUTHENTICATION_FAILURE
-                                    : CloseReason.WRONG_PORT);
-            connection().flush();
+            connection.fail(
+                    rejection,
+                    rejection.equals(ProtocolError.AUTHORIZATION_VIOLATION.text())
+                            ? CloseReason.AUTHENTICATION_FAILURE
+                            : CloseReason.WRONG_PORT);
+            connection.flush();
         }
     }
 
@@ -124,12 +119,12 @@ final class InboundGateway extends Gateway {
         }
         String name = said.text("gateway");
         if (peer != null) {
-            gateways().heard(name, said.texts("gateway_urls"));
+            gateways.heard(name, said.texts("gateway_urls"));
             return;
         }
-        connection().named(said.serverName());
-        if (!gateways().isWelcome(name)) {
-            connection().fail("Connection to gateway " + Subjects.quote(name) + " rejected", CloseReason.WRONG_PORT);
+        connection.named(said.serverName());
+        if (!gateways.isWelcome(name)) {
+            connection.fail("Connection to gateway " + Subjects.quote(name) + " rejected", CloseReason.WRONG_PORT);
             return;
         }
         if (rejectsName(said)) {
@@ -137,16 +132,14 @@ final class InboundGateway extends Gateway {
         }
         peer = said;
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
-        gateways().joined(this, name, said.texts("gateway_urls"));
+        gateways.joined(this, name, said.texts("gateway_urls"));
         introduceAgain(); // a server may have joined during the handshake
-        connection().established();
-        gateways().accounts().forEach(this::announce);
-        connection().ping();
-        connection().flush();
-        gateways()
-                .log()
-                .info(connection().label() + "Inbound gateway connection from " + Subjects.quote(name) + " ("
-                        + said.serverId() + ") registered");
+        connection.established();
+        gateways.accounts().all().forEach(this::announce);
+        connection.ping();
+        connection.flush();
+        connection.logInfo(
+                "Inbound gateway connection from " + Subjects.quote(name) + " (" + said.serverId() + ") registered");
     }
 
     /** Announces the current interest in {@code account}, and all later changes. */
@@ -160,17 +153,15 @@ final class InboundGateway extends Gateway {
         }
         latestName = null; // the cached account may be unknown or the old instance
         unwanted.welcome(account.name());
-        connection()
-                .send(gateways().command(Gateways.ALL_INTEREST_BEGINS, account).line("INFO"));
-        connection().flush();
+        connection.send(gateways.command(Gateways.ALL_INTEREST_BEGINS, account).line("INFO"));
+        connection.flush();
         String name = account.name();
         InterestListener listener = announcer.listenerForAny((key, count, target) -> write(name, key, count, target));
         followed.put(name, new Followed(account, listener));
         account.interest().followAlike(OF_CLUSTER, listener);
-        connection().flush();
-        connection()
-                .send(gateways().command(Gateways.ALL_INTEREST_ENDS, account).line("INFO"));
-        connection().flush();
+        connection.flush();
+        connection.send(gateways.command(Gateways.ALL_INTEREST_ENDS, account).line("INFO"));
+        connection.flush();
     }
 
     private static void write(String account, InterestKey key, int count, Staging target) {
@@ -185,17 +176,16 @@ final class InboundGateway extends Gateway {
 
     @Override
     public void onMessage(PeerMessage received) {
-        connection().countReceived(received.size());
+        connection.countReceived(1, received.size());
         MatchCache receivers = receiversOf(received);
         if (receivers == null) {
             return;
         }
-        DeliveryBatch batch = connection().loop().router().batch();
+        DeliveryBatch batch = connection.loop().router().batch();
         receivers.account().traffic().countReceived(ConnectionKind.GATEWAY, 1, received.size(), batch);
         Message message =
                 verifiesSenders ? received.message() : receivers.account().withoutClaimedSender(received.message());
-        source.hidesReply(message.hasReply()
-                && GatewayReplies.hide(message, receivers.account(), gateways().replies()));
+        source.hidesReply(message.hasReply() && GatewayReplies.hide(message, receivers.account(), gateways.replies()));
         if (GatewayReplies.isReply(message)) {
             publishReply(message, receivers);
         } else {
@@ -205,7 +195,7 @@ final class InboundGateway extends Gateway {
 
     /** A reply via the other cluster may overtake the requester's subscription, which is propagated over a route. */
     private void publishReply(Message reply, MatchCache receivers) {
-        LinkSink trace = gateways().events().linkForReply(reply, receivers);
+        LinkSink trace = gateways.events().linkForReply(reply, receivers);
         GatewayReplies.arrive(reply);
         if (trace == null) {
             publish(reply, receivers);
@@ -225,9 +215,9 @@ final class InboundGateway extends Gateway {
     }
 
     private void publish(Message message, MatchCache receivers) {
-        Router router = connection().loop().router();
+        Router router = connection.loop().router();
         if (Tracing.isAskedFor(message, receivers)) {
-            router.tracing().publish(message, receivers, source, connection().traced(ConnectionKind.GATEWAY, peer));
+            router.tracing().publish(message, receivers, source, connection.traced(ConnectionKind.GATEWAY, peer));
         } else {
             router.publish(message, receivers, source);
         }
@@ -240,11 +230,11 @@ final class InboundGateway extends Gateway {
         byte[] name = received.account();
         latestName = name;
         String text = name == null ? "" : new String(name, StandardCharsets.UTF_8);
-        Account account = gateways().account(text);
+        Account account = gateways.accounts().find(text);
         if (account == null) {
             unwanted.reject(text);
         }
-        latest = account == null ? null : connection().loop().router().cacheOf(account);
+        latest = account == null ? null : connection.loop().router().cacheOf(account);
         return latest;
     }
 
@@ -252,7 +242,7 @@ final class InboundGateway extends Gateway {
     public void ended(CloseReason reason) {
         followed.values().forEach(each -> each.account().interest().unfollow(each.listener()));
         followed.clear();
-        gateways().ended(this);
+        gateways.ended(this);
     }
 
     // ---- any thread ----
@@ -267,6 +257,6 @@ final class InboundGateway extends Gateway {
     @Nullable
     PeerFigures figures() {
         PeerHandshake said = peer;
-        return said == null ? null : connection().figures(said, 0, List.of());
+        return said == null ? null : connection.figures(said, List.of(), false);
     }
 }

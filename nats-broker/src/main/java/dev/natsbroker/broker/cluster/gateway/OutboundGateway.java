@@ -4,7 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerHandshake;
-import dev.natsbroker.broker.cluster.PeerSubscription;
+import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.message.ConnectionKind;
@@ -13,7 +13,6 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OutboundGateway extends Gateway {
     private final RemoteCluster cluster;
     private final Map<String, GatewayLink> links = new ConcurrentHashMap<>();
-    private final UnknownAccounts unknown = new UnknownAccounts(connection());
+    private final UnknownAccounts unknown = new UnknownAccounts(connection);
     private volatile @Nullable PeerHandshake peer;
     private volatile boolean takesHeaders;
     private volatile int rank;
@@ -61,56 +60,52 @@ final class OutboundGateway extends Gateway {
         if (peer == null) {
             introduced(said);
         } else if (said.number("gateway_cmd") == Gateways.GOSSIP) {
-            gateways().heard(said.text("gateway"), said.texts("gateway_urls"));
+            gateways.heard(said.text("gateway"), said.texts("gateway_urls"));
         } else if (said.number("gateway_cmd") == 0) {
             cluster.learn(said.texts("gateway_urls"));
         }
     }
 
     private void introduced(PeerHandshake said) {
-        connection().named(said.serverName());
+        connection.named(said.serverName());
         String name = said.text("gateway");
         if (!name.equals(cluster.name())) {
-            connection()
-                    .fail(
-                            "Connection from " + Subjects.quote(gateways().name()) + " rejected, wanted to connect to "
-                                    + Subjects.quote(cluster.name()) + ", this is " + Subjects.quote(name),
-                            CloseReason.WRONG_PORT);
+            connection.fail(
+                    "Connection from " + Subjects.quote(gateways.name()) + " rejected, wanted to connect to "
+                            + Subjects.quote(cluster.name()) + ", this is " + Subjects.quote(name),
+                    CloseReason.WRONG_PORT);
             return;
         }
         if (rejectsName(said)) {
             return;
         }
         if (!said.is("gateway_iom")) {
-            gateways()
-                    .log()
+            gateways.log()
                     .warn(
-                            connection().label() + "gateway " + Subjects.quote(name)
+                            connection.label() + "gateway " + Subjects.quote(name)
                                     + " does not offer gateway_iom, and receives only the subjects that it announces: update its servers");
         }
         takesHeaders = said.is("headers");
         peer = said;
         ServerLogin login = cluster.url().login() == null
-                ? gateways().options().login()
+                ? gateways.options().login()
                 : cluster.url().login();
-        connection().send(gateways().credentials(login).line("CONNECT"));
-        connection().send(gateways().introduction().line("INFO"));
+        connection.send(gateways.credentials(login).line("CONNECT"));
+        connection.send(gateways.introduction().line("INFO"));
         cluster.learn(said.texts("gateway_urls"));
         cluster.connection(this);
-        gateways().ranksChanged();
-        connection().established();
-        connection().ping();
-        connection().flush();
-        gateways()
-                .log()
-                .info(connection().label() + "Outbound gateway connection to " + Subjects.quote(name) + " ("
-                        + said.serverId() + ") registered");
+        gateways.ranksChanged();
+        connection.established();
+        connection.ping();
+        connection.flush();
+        connection.logInfo(
+                "Outbound gateway connection to " + Subjects.quote(name) + " (" + said.serverId() + ") registered");
     }
 
     @Override
     public void onPong() {
         super.onPong();
-        gateways().ranksChanged();
+        gateways.ranksChanged();
     }
 
     // ---- interest of the remote cluster ----
@@ -148,7 +143,7 @@ final class OutboundGateway extends Gateway {
     }
 
     private @Nullable GatewayLink find(PeerInterest interest) {
-        Account account = gateways().account(nameOf(interest));
+        Account account = gateways.accounts().find(nameOf(interest));
         return account == null ? null : linkOf(account);
     }
 
@@ -163,12 +158,7 @@ final class OutboundGateway extends Gateway {
     }
 
     private GatewayLink newLink(Account account) {
-        return new GatewayLink(
-                this,
-                connection().link(),
-                account,
-                gateways().recentInterest(account),
-                gateways().replyPrefix());
+        return new GatewayLink(this, account, gateways.recentInterest(account), gateways.replyPrefix());
     }
 
     /** Handles a new account, or one that was removed from the configuration and added again as a new instance. */
@@ -186,7 +176,7 @@ final class OutboundGateway extends Gateway {
     public void ended(CloseReason reason) {
         links.values().forEach(GatewayLink::end);
         links.clear();
-        gateways().ended(this);
+        gateways.ended(this);
     }
 
     // ---- any thread ----
@@ -197,7 +187,7 @@ final class OutboundGateway extends Gateway {
     }
 
     TracedConnection traced() {
-        return connection().traced(ConnectionKind.GATEWAY, peer);
+        return connection.traced(ConnectionKind.GATEWAY, peer);
     }
 
     /** The number of remote clusters that are nearer than this one. */
@@ -213,17 +203,8 @@ final class OutboundGateway extends Gateway {
     @Nullable
     PeerFigures figures(boolean withSubscriptions) {
         PeerHandshake said = peer;
-        if (said == null) {
-            return null;
-        }
-        List<PeerSubscription> subscriptions = new ArrayList<>();
-        int count = 0;
-        for (GatewayLink link : links.values()) {
-            count += link.remote().size();
-            if (withSubscriptions) {
-                subscriptions.addAll(link.remote().list(link.account().name()));
-            }
-        }
-        return connection().figures(said, count, subscriptions);
+        List<RemoteInterest> announced =
+                links.values().stream().map(GatewayLink::remote).toList();
+        return said == null ? null : connection.figures(said, announced, withSubscriptions);
     }
 }

@@ -26,10 +26,15 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An inbound leaf node connection. It authenticates like a client, and gets the account, permissions and limits of its user. */
 final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
+    private static final int NONCE_LENGTH = 15;
+    private static final Pattern VERSION = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})\\.(\\d{1,6}).*");
+
     private final String nonce;
     private final ConnectionType type;
     private final Authentication authentication;
@@ -46,9 +51,12 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     AcceptedLeafNode(PeerConnection connection, LeafNodes nodes, ConnectionType type) {
         super(connection, nodes);
         this.type = type;
-        this.nonce = nodes.newNonce();
-        this.authentication =
-                new Authentication(this, nodes.admission(), connection.loop().timers(), nodes.clock());
+        this.nonce = nodes.host().randomName(NONCE_LENGTH);
+        this.authentication = new Authentication(
+                this,
+                nodes.admission(),
+                connection.loop().timers(),
+                nodes.host().clock());
         this.events = new LeafEvents(connection, nodes);
         this.maxPayload = nodes.maxPayload();
     }
@@ -65,33 +73,33 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     @Override
     public void opened() {
-        connection().send(greeting().line("INFO"));
+        connection.send(greeting().line("INFO"));
     }
 
     private PeerHandshake greeting() {
-        return connection().compression().addToInfo(introduction().with("nonce", nonce));
+        return connection.compression().addToInfo(introduction().with("nonce", nonce));
     }
 
     @Override
     public CompressionOptions compressionOptions() {
-        return nodes().compression();
+        return nodes.compression();
     }
 
     @Override
     public boolean allowsInfoFirst() {
-        return connection().compression().isNegotiable();
+        return connection.compression().isNegotiable();
     }
 
     /** Sends this server's INFO after it has changed. */
     void sendInfo() {
         if (!isClosing()) {
-            connection().send(introduction().line("INFO"));
-            connection().flush();
+            connection.send(introduction().line("INFO"));
+            connection.flush();
         }
     }
 
     private PeerHandshake introduction() {
-        return nodes().introduction().with("client_id", (int) connection().id());
+        return nodes.introduction().with("client_id", (int) connection.id());
     }
 
     @Override
@@ -125,7 +133,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         // Only the compression mode matters in a leaf node's INFO.
         PeerHandshake info = connectRequired() ? read("INFO", bytes, offset, length) : null;
         if (info != null) {
-            connection().compression().negotiate(info, greeting(), false);
+            connection.compression().negotiate(info, greeting(), false);
         }
     }
 
@@ -138,7 +146,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         PeerHandshake read = read("CONNECT", bytes, offset, length);
         if (read != null) {
             said = read;
-            connection().compression().connected(read);
+            connection.compression().connected(read);
             authentication.logIn();
         }
     }
@@ -147,23 +155,39 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         if (!said.text("lang").isEmpty()) {
             return "attempted to connect to leaf node port";
         }
-        String origin = RemoteClusterName.of(said);
-        String ofOrigin = RemoteClusterName.rejectionOf(origin);
+        String origin = LeafPeer.clusterIn(said);
+        String ofOrigin = LeafPeer.rejectionOfCluster(origin);
         if (ofOrigin != null) {
             return ofOrigin;
         }
-        if (nodes().isOwnCluster(origin)) {
+        if (nodes.isOwnCluster(origin)) {
             return "remote leafnode has same cluster name";
         }
-        String minimum = nodes().options().minVersion();
-        return minimum != null && Versions.compare(said.text("version"), minimum) < 0
+        String minimum = nodes.options().minVersion();
+        return minimum != null && compareVersions(said.text("version"), minimum) < 0
                 ? "connection rejected since minimum version required is \"" + minimum + "\""
                 : null;
     }
 
+    /** Compares two versions such as {@code 2.15.1}; an invalid version counts as the oldest. */
+    private static int compareVersions(String one, String other) {
+        Matcher a = VERSION.matcher(one);
+        Matcher b = VERSION.matcher(other);
+        if (!a.matches() || !b.matches()) {
+            return Boolean.compare(a.matches(), b.matches());
+        }
+        for (int i = 1; i <= 3; i++) {
+            int difference = Integer.compare(Integer.parseInt(a.group(i)), Integer.parseInt(b.group(i)));
+            if (difference != 0) {
+                return difference;
+            }
+        }
+        return 0;
+    }
+
     @Override
     public Credentials credentials() {
-        TlsInfo tls = connection().tls();
+        TlsInfo tls = connection.tls();
         return new Credentials(
                 said.text("user"),
                 said.text("pass"),
@@ -176,8 +200,8 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 type,
                 tls == null ? List.of() : tls.peerCertificates(),
                 new ClientDetails(
-                        connection().id(),
-                        connection().address().getAddress().getHostAddress(),
+                        connection.id(),
+                        connection.address().getAddress().getHostAddress(),
                         said.text("name"),
                         null,
                         said.text("version"),
@@ -188,16 +212,15 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     @Override
     public void admitted(UserIdentity user) {
         String rejection = rejection();
-        Account account = nodes().account(user.accountName());
+        Account account = nodes.host().accounts().find(user.accountName());
         if (rejection != null) {
-            connection().fail(rejection, CloseReason.WRONG_PORT);
+            connection.fail(rejection, CloseReason.WRONG_PORT);
         } else if (account == null) {
-            connection().fail(ProtocolError.FAILED_ACCOUNT_REGISTRATION);
-        } else if (!nodes().tryCount(account, account.limits().maxLeafNodes())) {
-            connection()
-                    .fail(
-                            "maximum account active leafnode connections exceeded",
-                            CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED);
+            connection.fail(ProtocolError.FAILED_ACCOUNT_REGISTRATION);
+        } else if (!nodes.tryCount(account, account.limits().maxLeafNodes())) {
+            connection.fail(
+                    "maximum account active leafnode connections exceeded",
+                    CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED);
         } else {
             bind(user, account);
         }
@@ -209,27 +232,26 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         useIdentity(user, account);
         PermissionOptions allowed = announced == null ? PermissionOptions.allowAll() : announced.options();
         SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
-        boolean isExtended = nodes().extension().agrees(said, account);
-        connection()
-                .send(JetStreamExtension.addTo(introduction(), isExtended)
-                        .with("connect_info", true)
-                        .with("remote_account", account.name())
-                        .with("acc_is_sys", account.isSystem())
-                        .with("import", allowed.subscribe())
-                        .with("export", allowed.publish())
-                        .line("INFO"));
+        boolean isExtended = nodes.extension().agrees(said, account);
+        connection.send(JetStreamExtension.addTo(introduction(), isExtended)
+                .with("connect_info", true)
+                .with("remote_account", account.name())
+                .with("acc_is_sys", account.isSystem())
+                .with("import", allowed.subscribe())
+                .with("export", allowed.publish())
+                .line("INFO"));
         establish(new LeafPeer(
                 said,
-                RemoteClusterName.of(said),
+                LeafPeer.clusterIn(said),
                 account,
                 said.text("remote_account"),
                 said.is("is_hub"),
-                nodes().options().isolates() || said.is("isolate"),
+                nodes.options().isolates() || said.is("isolate"),
                 new LeafRules(
                         wanted,
                         allowed.publish(),
-                        ResponsePermits.of(announced, nodes().clock()),
-                        nodes().extension().keptApart(account, isExtended),
+                        ResponsePermits.of(announced, nodes.host().clock()),
+                        nodes.extension().keptApart(account, isExtended),
                         account.isSystem(),
                         said.is("is_hub"))));
         events.loggedIn(said, user);
@@ -239,15 +261,15 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private void useLimits(UserIdentity user, Account account) {
         AccountLimits ofAccount = account.limits();
         maxPayload = smaller(
-                nodes().maxPayload(),
+                nodes.maxPayload(),
                 smaller(ofAccount.maxPayload(), user.limits().maxPayload()));
         maxSubscriptions = smaller(
-                nodes().maxSubscriptions(),
+                nodes.maxSubscriptions(),
                 smaller(ofAccount.maxSubscriptions(), user.limits().maxSubscriptions()));
     }
 
     private void useIdentity(UserIdentity user, Account account) {
-        connection().throttle().limit(account, user);
+        connection.throttle().limit(account, user);
         sender = VerifiedSender.ofLeafNode(account, user.verified());
     }
 
@@ -255,7 +277,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     @Override
     Message withSender(Message message, Router router) {
         Message verified = Objects.requireNonNull(sender).applyTo(message, router);
-        return verified.bodyLength() > nodes().maxPayload() ? super.withSender(message, router) : verified;
+        return verified.bodyLength() > nodes.maxPayload() ? super.withSender(message, router) : verified;
     }
 
     @Override
@@ -271,12 +293,10 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         useLimits(user, account);
         useIdentity(user, account);
         if (!Permissions.areSame(announced, user.permissions())) {
-            nodes().log()
-                    .info(connection().label() + "The permissions of " + user.logName()
-                            + " have changed: the leaf node must reconnect");
-            connection().close(CloseReason.AUTHENTICATION_FAILURE);
+            connection.logInfo("The permissions of " + user.logName() + " have changed: the leaf node must reconnect");
+            connection.close(CloseReason.AUTHENTICATION_FAILURE);
         } else if (maxSubscriptions >= 0 && subscriptionCount() > maxSubscriptions) {
-            connection().fail(ProtocolError.MAX_SUBSCRIPTIONS.text(), CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
+            connection.fail(ProtocolError.MAX_SUBSCRIPTIONS.text(), CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
         }
     }
 
@@ -284,20 +304,20 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     public void rejected(AuthResult.Rejected result) {
         Rejection rejection = result.rejection();
         if (rejection.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
-            nodes().log().error(connection().label() + result.reason());
+            connection.logError(result.reason());
         }
         events.rejected(said, credentials().displayName(), result);
-        connection().fail(rejection.error().text(), rejection.closeReason());
+        connection.fail(rejection.error().text(), rejection.closeReason());
     }
 
     @Override
     public void resume() {
-        connection().resumeDecoding();
+        connection.resumeDecoding();
     }
 
     @Override
     public void onLoop(Runnable task) {
-        connection().loop().tryExecute(task);
+        connection.loop().tryExecute(task);
     }
 
     @Override

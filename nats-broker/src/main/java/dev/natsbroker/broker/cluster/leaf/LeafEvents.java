@@ -44,7 +44,7 @@ final class LeafEvents {
                     ? describe(said, Account.DEFAULT_NAME, user, null)
                     : describe(said, entry.accountName(), entry.name(), entry.signed());
         }
-        Account asked = callout == null ? null : nodes.account(callout.account());
+        Account asked = callout == null ? null : nodes.host().accounts().find(callout.account());
         if (callout != null && asked != null) {
             nodes.watcher().rejectedByService(origin, asked, callout.reason());
         }
@@ -78,6 +78,6 @@ final class LeafEvents {
     }
 
     private PeerFigures figures(PeerHandshake said) {
-        return connection.figures(said, 0, List.of());
+        return connection.figures(said, List.of(), false);
     }
 }

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Announces the interest of an account over a leaf node connection. Owned by the connection's event loop. */
 final class LeafInterest {
-    private static final String LOOP_DETECTION = "$LDS.";
     private static final Predicate<Subscription> IMPORTS =
             subscription -> subscription.sink().isServiceImport();
 
@@ -31,7 +30,7 @@ final class LeafInterest {
 
     /**
      * @param announced selects the subscriptions that the remote server learns of
-     * @param importGroup see {@link ImportGroup}; null to announce service imports like plain subscriptions
+     * @param importGroup the queue group of service imports; null to announce them like plain subscriptions
      */
     LeafInterest(LeafPeer peer, OutboundLink link, Predicate<Subscription> announced, byte @Nullable [] importGroup) {
         this.peer = peer;
@@ -97,7 +96,7 @@ final class LeafInterest {
     private void write(InterestKey key, int count, Staging target) {
         String subject = new String(key.subject(), StandardCharsets.UTF_8);
         boolean isDenied = peer.isHub()
-                && !subject.startsWith(LOOP_DETECTION)
+                && !subject.startsWith(LeafNode.LOOP_DETECTION)
                 && !peer.rules().mayAsk(subject);
         if (isDenied || count == 0 && mapped.contains(key)) {
             return;

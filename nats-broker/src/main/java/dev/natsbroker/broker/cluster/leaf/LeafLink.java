@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.GatewayReplies;
@@ -55,29 +56,40 @@ final class LeafLink implements LinkedSink {
     private final @Nullable MappedReplies replies;
 
     private final boolean takesHeaders;
-    /** See {@link ImportGroup}; null unless this server belongs to a cluster of leaf nodes, and the remote server is its hub. */
+    /** See {@link #importGroupOf}; null unless this server belongs to a cluster of leaf nodes, and the remote server is its hub. */
     private final byte @Nullable [] importGroup;
 
     private final LeafInterest announced;
 
-    /** @param queues the decoder's queue names of the current message */
-    LeafLink(LeafNode node, LeafPeer peer, OutboundLink link, QueueNames queues) {
+    LeafLink(LeafNode node, LeafPeer peer) {
         this.node = node;
         this.peer = peer;
-        this.link = link;
-        this.remote = new RemoteInterest(peer.account().interest(), this, node.connection());
+        this.link = node.connection().link();
+        this.remote = new RemoteInterest(peer.account(), this, node.connection());
         this.origin = peer.isHub() ? null : peer.cluster().getBytes(StandardCharsets.UTF_8);
-        this.source = source(queues);
+        this.arrivedQueues = node.connection().queues();
+        this.source = source(arrivedQueues);
         this.mappedSource = source(null);
         this.mappedPlainSource = source(new QueueNames());
         mappedPlainSource.importedElsewhere(true);
-        this.arrivedQueues = queues;
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
         this.importGroup =
-                peer.isHub() && node.nodes().hasRoutes() ? ImportGroup.of(node.cluster(), peer.account()) : null;
+                peer.isHub() && node.nodes.hasRoutes() ? importGroupOf(node.cluster(), peer.account()) : null;
         this.announced = new LeafInterest(peer, link, this::counts, importGroup);
+    }
+
+    /**
+     * The queue group in which the servers of a leaf node cluster announce their service imports to the hub. Each of them has the imports and its
+     * own connection, so with plain interest each would get a request and import it. Any hub, nats-server too, sends it to one member of a group.
+     * The name includes the account, because the hub's stream imports can bring one message to several.
+     *
+     * <p>The sources of mappings are announced in it too. The hub cannot choose the queue groups of a subject that is mapped on arrival, so the
+     * server that it names chooses them for the cluster.
+     */
+    private static byte[] importGroupOf(String cluster, Account account) {
+        return ("$IMPORT." + cluster + "." + account.name()).getBytes(StandardCharsets.UTF_8);
     }
 
     private MessageSource source(@Nullable QueueNames queues) {
@@ -152,7 +164,7 @@ final class LeafLink implements LinkedSink {
             return peer.isHub() ? DeliveryDenial.PUBLISH_DENIED : DeliveryDenial.SUBSCRIPTION_DENIES;
         }
         // Trace headers enlarge a message, and an oversized message would close the connection.
-        return message.bodyLength() > node.nodes().maxPayload() ? DeliveryDenial.TOO_LARGE : null;
+        return message.bodyLength() > node.nodes.maxPayload() ? DeliveryDenial.TOO_LARGE : null;
     }
 
     @Override
@@ -189,7 +201,7 @@ final class LeafLink implements LinkedSink {
     private void stage(Staging target, Message message, QueueNames queues) {
         byte[] mapped = replies == null ? null : replies.subjectOf(message);
         if (mapped == null) {
-            append(target, message, queues);
+            MESSAGES.append(target, message, queues, takesHeaders);
             return;
         }
         byte[] buffer = message.subjectBuffer();
@@ -197,17 +209,9 @@ final class LeafLink implements LinkedSink {
         int length = message.subjectLength();
         message.reroute(mapped, 0, mapped.length);
         try {
-            append(target, message, queues);
+            MESSAGES.append(target, message, queues, takesHeaders);
         } finally {
             message.reroute(buffer, offset, length); // restored for the next receiver
-        }
-    }
-
-    private void append(Staging target, Message message, QueueNames queues) {
-        if (takesHeaders) {
-            MESSAGES.append(target, message, queues);
-        } else {
-            MESSAGES.appendWithoutHeaders(target, message, queues);
         }
     }
 

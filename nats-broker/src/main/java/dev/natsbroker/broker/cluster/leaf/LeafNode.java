@@ -3,7 +3,7 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
-import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.message.Message;
@@ -23,28 +23,18 @@ import org.jspecify.annotations.Nullable;
  * A leaf node connection, of which one end is the hub. It is bound to one account on each side. The handshake depends on which side solicited
  * the connection; after it, both ends behave the same. Owned by the connection's event loop.
  */
-abstract class LeafNode implements PeerSession {
-    private static final String LOOP_DETECTION = "$LDS.";
+abstract class LeafNode extends PeerSession {
+    /** The prefix of the subjects by which servers detect a loop. */
+    static final String LOOP_DETECTION = "$LDS.";
 
-    private final PeerConnection connection;
-    private final LeafNodes nodes;
+    final LeafNodes nodes;
     private final String cluster;
     private volatile @Nullable LeafLink link;
-    private boolean isDeciding;
 
     LeafNode(PeerConnection connection, LeafNodes nodes) {
-        this.connection = connection;
+        super(connection);
         this.nodes = nodes;
         this.cluster = nodes.clusterOrServer();
-    }
-
-    @Override
-    public PeerConnection connection() {
-        return connection;
-    }
-
-    LeafNodes nodes() {
-        return nodes;
     }
 
     /** The name of this server's cluster when the connection was opened. */
@@ -57,20 +47,10 @@ abstract class LeafNode implements PeerSession {
 
     abstract boolean isWebSocket();
 
-    /** Suspends decoding of the remote server's input while a decision is pending. */
-    void decide() {
-        isDeciding = true;
-    }
-
-    /** Resumes decoding after the decision. */
-    void decided() {
-        isDeciding = false;
-    }
-
     /** Completes the handshake, and announces the local interest to the remote server. */
     void establish(LeafPeer peer) {
         connection.named(peer.name());
-        LeafLink made = new LeafLink(this, peer, connection.link(), nodes.queuesOf(connection.loop()));
+        LeafLink made = new LeafLink(this, peer);
         link = made;
         nodes.established(this);
         connection.established();
@@ -103,8 +83,8 @@ abstract class LeafNode implements PeerSession {
     }
 
     @Override
-    public int maxControlLine() {
-        return nodes.maxControlLine();
+    protected PeerLimits limits() {
+        return nodes.limits();
     }
 
     @Override
@@ -114,7 +94,7 @@ abstract class LeafNode implements PeerSession {
 
     @Override
     public boolean isDecoding() {
-        return !connection.isClosing() && !isDeciding && !connection.throttle().isPaused();
+        return super.isDecoding() && !connection.throttle().isPaused();
     }
 
     @Override
@@ -143,7 +123,7 @@ abstract class LeafNode implements PeerSession {
         }
         int max = maxSubscriptions();
         if (max >= 0 && subscriptionCount() >= max && !established.has(interest)) {
-            nodes.log().error(connection.label() + ProtocolError.MAX_SUBSCRIPTIONS.text());
+            connection.logError(ProtocolError.MAX_SUBSCRIPTIONS.text());
             connection.send(ProtocolError.MAX_SUBSCRIPTIONS.line());
         } else {
             established.set(interest);
@@ -204,7 +184,7 @@ abstract class LeafNode implements PeerSession {
             onViolation(ProtocolError.AUTHORIZATION_VIOLATION);
             return;
         }
-        connection.countReceived(received.size());
+        connection.countReceived(1, received.size());
         connection.throttle().admit(received.size()); // delays the next operation, not this one
         Message message = received.message();
         MappedReplies.unmapSubject(message);
@@ -251,19 +231,7 @@ abstract class LeafNode implements PeerSession {
 
     @Override
     public void onError(byte[] bytes, int offset, int length) {
-        nodes.log()
-                .error(connection.label() + "Leafnode Error "
-                        + new String(bytes, offset, length, StandardCharsets.UTF_8));
-    }
-
-    /** Parses the JSON of INFO or CONNECT; if it is invalid, closes the connection and returns null. */
-    @Nullable
-    PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
-        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
-        if (said == null) {
-            onMalformed(verb + " that is not a JSON object");
-        }
-        return said;
+        connection.logError("Leafnode Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
     }
 
     @Override
@@ -276,10 +244,6 @@ abstract class LeafNode implements PeerSession {
     }
 
     // ---- queries; any thread ----
-
-    boolean isClosing() {
-        return connection.isClosing();
-    }
 
     /** The remote server; null before the handshake is complete. */
     @Nullable
@@ -297,12 +261,7 @@ abstract class LeafNode implements PeerSession {
         }
         LeafPeer peer = established.peer();
         return new LeafFigures(
-                connection.figures(
-                        peer.info(),
-                        established.remote().size(),
-                        withSubscriptions
-                                ? established.remote().list(peer.account().name())
-                                : List.of()),
+                connection.figures(peer.info(), List.of(established.remote()), withSubscriptions),
                 peer.name(),
                 peer.account().name(),
                 peer.isHub(),

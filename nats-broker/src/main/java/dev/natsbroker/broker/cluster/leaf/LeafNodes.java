@@ -1,25 +1,27 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.cluster.DialerFactory;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
+import dev.natsbroker.broker.cluster.PeerLimits;
+import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import dev.natsbroker.broker.config.AccountLimits;
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
-import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,35 +33,40 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaf node connections of this server.
+ * The leaf node listener, and the leaf node connections of this server.
  *
  * <p>Dialing is owned by one event loop; everything else may be queried from any thread.
  */
-public final class LeafNodes {
+public final class LeafNodes implements AutoCloseable {
     /** The reconnect delay after an error that only a configuration change can fix, such as a loop. */
     static final long LONG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The limit for control lines between servers, as a multiple of the limit for clients. */
-    private static final int LINE_FACTOR = 16;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final String CHARACTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    private static final int NONCE_LENGTH = 15;
     private static final int LOOP_ID_LENGTH = 22;
     private static final int CLOSED_MAX = 1_000;
     private static final String KIND = "Leafnode";
 
     private final PeerHost host;
-    private final Accounts accounts;
+    private final @Nullable PeerPort port;
     private final LoopContext owner;
     private final DialerFactory dialers;
-    private final LeafSettings settings;
+
+    /** The options at the start; a reload changes only {@link #tls}, {@link #compression} and {@link #remotes}. */
+    private final BrokerOptions options;
+
+    private final PeerHandshake info;
+    private final PeerLimits limits;
+    private final Supplier<ConnectionAdmission> admission;
+    private final Supplier<@Nullable String> cluster;
+    private final JetStreamExtension extension;
+    private final LeafRemotes remotes;
     private volatile @Nullable TlsSetup tls;
     private volatile CompressionOptions compression;
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
@@ -73,36 +80,67 @@ public final class LeafNodes {
     private volatile boolean isStopped;
 
     /**
-     * The leaf nodes of one server.
+     * Binds the listener, if one is configured; connections are accepted and solicited once {@link #start} is called.
      *
-     * @param loops serve the connections; the first loop owns this object
-     * @param tls the TLS of the port; null for plain text
+     * @param self the INFO fields that this server sends to all other servers
+     * @param admission supplies the current admission, which is replaced on each change
+     * @param cluster the name of this server's cluster; null for a standalone server
+     * @throws BindFailedException if the address cannot be listened on
+     * @throws IllegalArgumentException if a configured file or key is invalid
      */
-    LeafNodes(
+    public LeafNodes(
+            BrokerOptions options,
+            PeerHandshake self,
             PeerHost host,
-            Accounts accounts,
-            List<LoopContext> loops,
-            Network network,
-            LeafSettings settings,
-            @Nullable TlsSetup tls) {
+            Supplier<ConnectionAdmission> admission,
+            Supplier<@Nullable String> cluster,
+            JetStreamExtension extension) {
+        LeafNodeOptions leafs = options.leafNodes();
         this.host = host;
-        this.accounts = accounts;
-        this.owner = loops.get(0);
-        this.dialers = new DialerFactory(loops, network, host.random());
-        this.settings = settings;
-        this.tls = tls;
-        this.compression = settings.options().compression();
+        this.port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), host.network());
+        this.owner = host.owner();
+        this.dialers = new DialerFactory(host);
+        this.options = options;
+        this.info = self.with("host", leafs.host())
+                .with("port", port == null ? 0 : port.address().getPort())
+                .with("jetstream", options.jetStream().enabled())
+                .with("domain", Objects.requireNonNullElse(options.jetStream().domain(), ""));
+        this.limits = PeerLimits.of(
+                options,
+                leafs.writeDeadline(),
+                options.timing().pingInterval(),
+                options.timing().pingMax(),
+                Objects.requireNonNullElse(leafs.authTimeout(), DEFAULT_TIMEOUT));
+        this.admission = admission;
+        this.cluster = cluster;
+        this.extension = extension;
+        this.tls = tlsOfPort(options, host);
+        this.compression = leafs.compression();
+        this.remotes = new LeafRemotes(options, this);
     }
 
-    /** Applies new certificates to future connections. */
-    void use(@Nullable TlsSetup changed) {
-        tls = changed;
+    private static @Nullable TlsSetup tlsOfPort(BrokerOptions options, PeerHost host) {
+        TlsOptions tls = options.leafNodes().tls();
+        return tls == null ? null : new TlsSetup(tls, false, host.clock(), host.log());
     }
 
-    /** Applies the compression of the port and of the remotes, also to open connections. */
-    void reloadCompression(CompressionOptions ofPort) {
-        compression = ofPort;
-        host.reloadCompression(KIND);
+    /** Loads the reloadable settings: certificates, compression and remotes. Returns the action that applies them. */
+    public Runnable prepare(BrokerOptions next) {
+        TlsSetup ofPort = tlsOfPort(next, host);
+        List<RemoteSetup> wanted = remotes.load(next);
+        return () -> {
+            tls = ofPort;
+            refresh();
+            remotes.apply(wanted);
+            compression = next.leafNodes().compression();
+            host.reloadCompression(KIND);
+            followExtension();
+        };
+    }
+
+    /** The listen address; null without a listener. */
+    public @Nullable InetSocketAddress address() {
+        return port == null ? null : port.address();
     }
 
     /** Replaces the watcher that is notified when leaf nodes connect and disconnect. */
@@ -128,28 +166,20 @@ public final class LeafNodes {
 
     // ---- queries of connections ----
 
-    BrokerClock clock() {
-        return host.clock();
-    }
-
-    ServerLog log() {
-        return host.log();
-    }
-
-    RandomGenerator random() {
-        return host.random();
+    PeerHost host() {
+        return host;
     }
 
     LeafNodeOptions options() {
-        return settings.options();
+        return options.leafNodes();
     }
 
     Supplier<ConnectionAdmission> admission() {
-        return settings.admission();
+        return admission;
     }
 
     JetStreamExtension extension() {
-        return settings.extension();
+        return extension;
     }
 
     /** The compression of inbound connections. */
@@ -161,65 +191,44 @@ public final class LeafNodes {
         return watcher;
     }
 
-    /** Whether a server of {@code cluster} belongs to this one's cluster. */
-    boolean isOwnCluster(String cluster) {
-        return cluster.equals(settings.cluster().get());
+    /** Whether a server of the cluster {@code name} belongs to this one's cluster. */
+    boolean isOwnCluster(String name) {
+        return name.equals(cluster.get());
     }
 
     /** The cluster name that this server reports; its own name if it is standalone. */
     String clusterOrServer() {
-        return Objects.requireNonNullElse(
-                settings.cluster().get(), settings.info().serverName());
+        return Objects.requireNonNullElse(cluster.get(), info.serverName());
     }
 
-    /** Whether other servers may be connected to this one by routes. */
+    /** Whether other servers may be connected to this one by routes; leaf nodes that only share a cluster name are kept apart. */
     boolean hasRoutes() {
-        return settings.hasRoutes();
+        return options.cluster().enabled();
     }
 
-    @Nullable
-    Account account(String name) {
-        return accounts.find(name);
-    }
-
-    int maxControlLine() {
-        return settings.maxControlLine() * LINE_FACTOR;
+    PeerLimits limits() {
+        return limits;
     }
 
     int maxPayload() {
-        return settings.maxPayload();
+        return options.limits().maxPayloadBytes();
     }
 
+    /** The limit for the subscriptions of a connection; negative for none. */
     int maxSubscriptions() {
-        return settings.maxSubscriptions();
-    }
-
-    /** The queue names of the current message in the decoder of {@code loop}. */
-    QueueNames queuesOf(LoopContext loop) {
-        return host.decoderOf(loop).queues();
-    }
-
-    String newNonce() {
-        return randomText(NONCE_LENGTH);
-    }
-
-    private String randomText(int length) {
-        StringBuilder text = new StringBuilder(length);
-        for (int i = 0; i < length; i++) {
-            text.append(CHARACTERS.charAt(host.random().nextInt(CHARACTERS.length())));
-        }
-        return text.toString();
+        int max = options.limits().maxSubscriptions();
+        return max > 0 ? max : AccountLimits.UNLIMITED;
     }
 
     /** A subject that only this server subscribes to; if another server announces interest in it, there is a loop. */
     String loopDetection(Account account) {
-        return loopDetection.computeIfAbsent(account, each -> "$LDS." + randomText(LOOP_ID_LENGTH));
+        return loopDetection.computeIfAbsent(
+                account, each -> LeafNode.LOOP_DETECTION + host.randomName(LOOP_ID_LENGTH));
     }
 
     /** The INFO for inbound connections. */
     PeerHandshake introduction() {
-        return settings.info()
-                .with("cluster", Objects.requireNonNullElse(settings.cluster().get(), ""))
+        return info.with("cluster", Objects.requireNonNullElse(cluster.get(), ""))
                 .with("auth_required", true)
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)
@@ -235,14 +244,14 @@ public final class LeafNodes {
     /** The fields that describe this server on solicited connections. */
     PeerHandshake self() {
         return PeerHandshake.empty()
-                .with("version", settings.info().text("version"))
-                .with("server_id", settings.info().serverId())
-                .with("name", settings.info().serverName())
-                .with("domain", settings.info().text("domain"))
+                .with("version", info.text("version"))
+                .with("server_id", info.serverId())
+                .with("name", info.serverName())
+                .with("domain", info.text("domain"))
                 .with("cluster", clusterOrServer())
-                .with("headers", settings.info().is("headers"))
-                .with("jetstream", settings.info().is("jetstream"))
-                .with("protocol", settings.info().number("proto"));
+                .with("headers", info.is("headers"))
+                .with("jetstream", info.is("jetstream"))
+                .with("protocol", info.number("proto"));
     }
 
     /**
@@ -252,7 +261,7 @@ public final class LeafNodes {
      * @return whether the connection is within the limit
      */
     boolean tryCount(Account account, int max) {
-        return account.leafNodes().tryAdd(max, clock().nanoTime());
+        return account.leafNodes().tryAdd(max, host.clock().nanoTime());
     }
 
     // ---- connection lifecycle ----
@@ -267,7 +276,7 @@ public final class LeafNodes {
         return new PeerConnection(
                 host,
                 KIND,
-                remote == null ? settings.limits() : remote.limits(settings.limits()),
+                remote == null ? limits : remote.limits(limits),
                 loop,
                 address,
                 made -> remote == null
@@ -302,9 +311,9 @@ public final class LeafNodes {
         if (!node.isSolicited() || !peer.isHub()) {
             watcher.extended(peer.account());
         }
-        accounts.leafNodesChanged(peer.account());
-        host.log()
-                .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " "
+        host.accounts().leafNodesChanged(peer.account());
+        node.connection()
+                .logInfo("Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " "
                         + Subjects.quote(peer.name()) + " for account "
                         + peer.account().name());
         if (isStopped) {
@@ -319,9 +328,12 @@ public final class LeafNodes {
     void ended(LeafNode node, CloseReason reason) {
         LeafPeer peer = node.peer();
         if (open.remove(node) && peer != null) {
-            remember(new ClosedLeafNode(Objects.requireNonNull(node.figures(false)), reason, clock().now()));
+            remember(new ClosedLeafNode(
+                    Objects.requireNonNull(node.figures(false)),
+                    reason,
+                    host.clock().now()));
             peer.account().leafNodes().remove();
-            accounts.leafNodesChanged(peer.account());
+            host.accounts().leafNodesChanged(peer.account());
         }
         if (node instanceof SolicitedLeafNode solicited && !isStopped) {
             owner.run(() -> solicited.remote().reconnect());
@@ -339,24 +351,24 @@ public final class LeafNodes {
         return List.copyOf(closed);
     }
 
-    /** Runs {@code task} on the loop that owns the dialers. */
-    void onOwner(Runnable task) {
-        owner.run(task);
-    }
-
     DialerFactory dialers() {
         return dialers;
     }
 
     // ---- external changes ----
 
-    /** Advertises {@code addresses} to inbound leaf nodes. */
-    void start(List<String> addresses) {
+    /** Starts accepting leaf nodes, which reach this server at {@code addresses}, and connects to the configured remotes. */
+    public void start(List<String> addresses) {
         urls = addresses;
+        remotes.start();
+        followExtension();
+        if (port != null) {
+            port.accept(socket -> opened(socket, null));
+        }
     }
 
     /** Starts to review the requests to extend JetStream, if the options call for it and it has not begun. */
-    void followExtension() {
+    private void followExtension() {
         if (extension().isWanted() && !followsExtension.getAndSet(true)) {
             owner.run(this::reviewExtension);
         }
@@ -392,8 +404,13 @@ public final class LeafNodes {
         }
     }
 
-    /** Closes all connections. */
-    void stop() {
+    /** Closes the port and all connections. */
+    @Override
+    public void close() {
+        if (port != null) {
+            port.close();
+        }
+        remotes.stop();
         isStopped = true;
         open.forEach(node -> node.connection().requestClose(CloseReason.SERVER_SHUTDOWN));
     }

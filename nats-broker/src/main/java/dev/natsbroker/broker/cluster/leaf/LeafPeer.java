@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server at the other end of a leaf node connection.
@@ -23,6 +24,8 @@ record LeafPeer(
         boolean isIsolated,
         LeafRules rules) {
 
+    private static final int CLUSTER_LENGTH_MAX = 256;
+
     /** Whether both are the same server with the same accounts, that is, a reconnect. */
     boolean isSameAs(LeafPeer other) {
         return name().equals(other.name())
@@ -37,8 +40,32 @@ record LeafPeer(
     }
 
     /** The name of a server in its CONNECT or INFO. */
-    static String nameIn(PeerHandshake said) {
+    private static String nameIn(PeerHandshake said) {
         String name = said.text("name");
         return name.isEmpty() ? said.serverName() : name;
+    }
+
+    /** The cluster name in the handshake {@code said}; a standalone server uses its own name. */
+    static String clusterIn(PeerHandshake said) {
+        return said.cluster().isEmpty() ? nameIn(said) : said.cluster();
+    }
+
+    /**
+     * Returns why the cluster name {@code origin} is invalid, or null. The name becomes a field of the protocol lines that forward its interest
+     * and messages to other servers. With a space or line break in it, a leaf node could inject such lines for any account.
+     */
+    static @Nullable String rejectionOfCluster(String origin) {
+        if (origin.isEmpty()) {
+            return "leafnode has neither a cluster name nor a server name";
+        }
+        if (origin.length() > CLUSTER_LENGTH_MAX) {
+            return "cluster name cannot be longer than " + CLUSTER_LENGTH_MAX + " characters";
+        }
+        if (origin.chars().anyMatch(Character::isWhitespace)) {
+            return "cluster name cannot contain spaces";
+        }
+        return origin.chars().anyMatch(Character::isISOControl)
+                ? "cluster name cannot contain control characters"
+                : null;
     }
 }

@@ -38,7 +38,7 @@ final class LeafRemote extends ServerPool {
 
     LeafRemote(LeafNodes nodes, RemoteSetup setup, Account account) {
         super(
-                urlsOf(setup.options(), nodes.random()),
+                urlsOf(setup.options(), nodes.host().random()),
                 nodes.dialers(),
                 nodes.options().reconnect().toNanos(),
                 false);
@@ -63,7 +63,7 @@ final class LeafRemote extends ServerPool {
     // ---- life cycle; any thread ----
 
     void start() {
-        nodes.onOwner(() -> dialer().start(0));
+        nodes.host().owner().run(() -> dialer().start(0));
     }
 
     /** Applies new certificates to future connections, and makes a new compression known. */
@@ -73,7 +73,7 @@ final class LeafRemote extends ServerPool {
 
     /** Stops dialing, and closes the connection, also one that is still being opened. */
     void stop(CloseReason reason) {
-        nodes.onOwner(() -> {
+        nodes.host().owner().run(() -> {
             end = reason;
             dialer().stop();
             closeIfStopped();
@@ -82,7 +82,7 @@ final class LeafRemote extends ServerPool {
 
     /** Takes note of a new connection, once it can be closed. */
     void attach(PeerConnection made) {
-        nodes.onOwner(() -> {
+        nodes.host().owner().run(() -> {
             connection = made;
             closeIfStopped();
         });
@@ -111,9 +111,7 @@ final class LeafRemote extends ServerPool {
     /** The common limits of leaf node connections, with this remote's timeout for the first INFO. */
     PeerLimits limits(PeerLimits all) {
         Duration first = options().firstInfoTimeout();
-        return first == null
-                ? all
-                : new PeerLimits(all.link(), all.pingNanos(), all.pingMax(), all.handshakeNanos() + first.toNanos());
+        return first == null ? all : all.withHandshakeNanos(all.handshakeNanos() + first.toNanos());
     }
 
     /** The key that signs the nonce; null for none. */
@@ -177,7 +175,7 @@ final class LeafRemote extends ServerPool {
                 .flatMap(address -> Stream.ofNullable(urlOf(address)))
                 .toList();
         for (ServerUrl url : replaceDiscovered(valid)) {
-            nodes.log().debug("Leafnode may also connect to " + url.host() + ":" + url.port());
+            nodes.host().log().debug("Leafnode may also connect to " + url.host() + ":" + url.port());
         }
     }
 
@@ -193,7 +191,8 @@ final class LeafRemote extends ServerPool {
         } catch (IllegalArgumentException e) {
             problem = String.valueOf(e.getMessage());
         }
-        nodes.log()
+        nodes.host()
+                .log()
                 .warn("Leafnode does not use the address " + Subjects.quote(address) + " that \"" + url()
                         + "\" advertises: it " + problem);
         return null;
@@ -218,7 +217,8 @@ final class LeafRemote extends ServerPool {
 
     @Override
     protected boolean reportFailure(int attempts, String why) {
-        nodes.log()
+        nodes.host()
+                .log()
                 .error("Error trying to connect as leafnode to remote server \"" + url() + "\" (attempt " + attempts
                         + "): " + why);
         return true;

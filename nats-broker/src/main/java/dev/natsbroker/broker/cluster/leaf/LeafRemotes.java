@@ -25,9 +25,9 @@ final class LeafRemotes {
     private final List<LeafRemote> remotes = new ArrayList<>();
 
     /** @throws IllegalArgumentException if a remote cannot be used */
-    LeafRemotes(BrokerOptions options, LeafNodes nodes, Accounts accounts) {
+    LeafRemotes(BrokerOptions options, LeafNodes nodes) {
         this.nodes = nodes;
-        this.accounts = accounts;
+        this.accounts = nodes.host().accounts();
         load(options).forEach(this::add);
     }
 
@@ -56,7 +56,10 @@ final class LeafRemotes {
         CredentialsFile credentials = credentials(remote.credentials(), present);
         String seed = credentials == null ? remote.seed() : credentials.seed();
         return new RemoteSetup(
-                remote, credentials, seed == null ? null : NKey.ofSeed(seed), new TlsDialer(tls, nodes.clock()));
+                remote,
+                credentials,
+                seed == null ? null : NKey.ofSeed(seed),
+                new TlsDialer(tls, nodes.host().clock()));
     }
 
     private static void requireAccount(LeafRemoteOptions remote, BrokerOptions options) {
@@ -82,7 +85,7 @@ final class LeafRemotes {
             if (present == null) {
                 throw new IllegalArgumentException(problem, e);
             }
-            nodes.log().warn(problem + "; the remote keeps those that it has");
+            nodes.host().log().warn(problem + "; the remote keeps those that it has");
             return present.credentials();
         }
     }
@@ -102,7 +105,7 @@ final class LeafRemotes {
             kept.ifPresentOrElse(remote::use, () -> remove(remote));
         }
         for (RemoteSetup setup : added) {
-            nodes.log().info("Leafnode " + setup + " added");
+            nodes.host().log().info("Leafnode " + setup + " added");
             add(setup).start();
         }
     }
@@ -120,7 +123,7 @@ final class LeafRemotes {
     }
 
     private void remove(LeafRemote remote) {
-        nodes.log().info("Leafnode " + remote.setup() + " removed");
+        nodes.host().log().info("Leafnode " + remote.setup() + " removed");
         remotes.remove(remote);
         remote.stop(CloseReason.CLIENT_CLOSED);
     }

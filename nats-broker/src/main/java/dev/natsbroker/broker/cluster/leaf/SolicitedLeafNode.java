@@ -57,9 +57,9 @@ final class SolicitedLeafNode extends LeafNode {
     public void opened() {
         URI webSocket = remote.webSocket();
         if (remote.beginsWithTls()) {
-            remote.startTls(connection());
+            remote.startTls(connection);
         } else if (webSocket != null) {
-            connection().startWebSocket(webSocket);
+            connection.startWebSocket(webSocket);
         }
     }
 
@@ -103,10 +103,10 @@ final class SolicitedLeafNode extends LeafNode {
             onMalformed(
                     "This is not a leaf node port: use the port of the remote server's leafnodes block, usually 7422");
         } else if (remote.webSocket() == null
-                && connection().tls() == null
+                && connection.tls() == null
                 && (said.is("tls_required") || remote.wantsTls())) {
             decide(); // what follows is encrypted
-            remote.startTls(connection());
+            remote.startTls(connection);
         } else {
             negotiate(said);
         }
@@ -120,12 +120,12 @@ final class SolicitedLeafNode extends LeafNode {
         if (said != null) {
             negotiate(said);
         } else if (webSocket != null) {
-            connection().startWebSocket(webSocket);
+            connection.startWebSocket(webSocket);
         }
     }
 
     private void negotiate(PeerHandshake said) {
-        awaitsRepeatedInfo = connection().compression().negotiate(said, PeerHandshake.empty(), true);
+        awaitsRepeatedInfo = connection.compression().negotiate(said, PeerHandshake.empty(), true);
         if (!awaitsRepeatedInfo) {
             signIn(said);
         }
@@ -134,10 +134,9 @@ final class SolicitedLeafNode extends LeafNode {
     private void signIn(PeerHandshake said) {
         LeafRemoteOptions options = remote.options();
         ServerLogin login = remote.url().login();
-        asksToExtend = nodes().extension().asks(remote);
-        PeerHandshake self = asksToExtend ? JetStreamExtension.ask(nodes().self(), remote.account()) : nodes().self();
-        PeerHandshake connect = self.with("user", login == null ? "" : login.user())
-                .with("pass", login == null || login.password() == null ? "" : login.password())
+        asksToExtend = nodes.extension().asks(remote);
+        PeerHandshake self = asksToExtend ? JetStreamExtension.ask(nodes.self(), remote.account()) : nodes.self();
+        PeerHandshake connect = self.withLogin(login)
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
                 .with("remote_account", remote.account().name())
                 .with("is_hub", options.hub())
@@ -151,27 +150,27 @@ final class SolicitedLeafNode extends LeafNode {
                     .with("jwt", remote.jwt())
                     .with("nkey", remote.jwt().isEmpty() ? key.publicKey() : "");
         }
-        connection().send(connection().compression().addToConnect(connect).line("CONNECT"));
-        connection().flush();
+        connection.send(connection.compression().addToConnect(connect).line("CONNECT"));
+        connection.flush();
         if (!said.is("info_on_connect") && !isClosing()) {
             bound(said);
         }
     }
 
     private void bound(PeerHandshake said) {
-        String origin = RemoteClusterName.of(said);
-        String rejection = RemoteClusterName.rejectionOf(origin);
+        String origin = LeafPeer.clusterIn(said);
+        String rejection = LeafPeer.rejectionOfCluster(origin);
         if (rejection != null) {
-            connection().fail(rejection, CloseReason.PROTOCOL_VIOLATION);
+            connection.fail(rejection, CloseReason.PROTOCOL_VIOLATION);
             return;
         }
         LeafRemoteOptions options = remote.options();
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
-        JetStreamExtension extension = nodes().extension();
+        JetStreamExtension extension = nodes.extension();
         List<String> apart =
                 extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
-        nodes().tryCount(remote.account(), NO_LIMIT);
+        nodes.tryCount(remote.account(), NO_LIMIT);
         events.bound(remote.account());
         establish(new LeafPeer(
                 said,
@@ -179,18 +178,16 @@ final class SolicitedLeafNode extends LeafNode {
                 remote.account(),
                 said.text("remote_account"),
                 !options.hub(),
-                options.isolates() || nodes().options().isolates(),
+                options.isolates() || nodes.options().isolates(),
                 new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
         refresh(); // it missed any change made before it was registered as established
     }
 
     /** The subjects that cross are fixed at authentication, so a change of the extension request requires a new connection. */
     void reviewExtension() {
-        if (!isClosing() && asksToExtend != nodes().extension().asks(remote)) {
-            nodes().log()
-                    .info(connection().label() + "Connecting again "
-                            + (asksToExtend ? "without extending" : "to extend") + " JetStream");
-            connection().requestClose(CloseReason.AUTHENTICATION_EXPIRED);
+        if (!isClosing() && asksToExtend != nodes.extension().asks(remote)) {
+            connection.logInfo("Connecting again " + (asksToExtend ? "without extending" : "to extend") + " JetStream");
+            connection.requestClose(CloseReason.AUTHENTICATION_EXPIRED);
         }
     }
 
@@ -198,10 +195,10 @@ final class SolicitedLeafNode extends LeafNode {
     public void handshakeTimedOut() {
         String problem = "Stale Leaf Node Connection - Closing";
         if (awaitsRepeatedInfo) { // before CONNECT, the hub would log an -ERR as a failed login
-            nodes().log().error(connection().label() + problem);
-            connection().close(CloseReason.STALE_CONNECTION);
+            connection.logError(problem);
+            connection.close(CloseReason.STALE_CONNECTION);
         } else {
-            connection().fail(problem, CloseReason.STALE_CONNECTION);
+            connection.fail(problem, CloseReason.STALE_CONNECTION);
         }
     }
 
@@ -215,7 +212,7 @@ final class SolicitedLeafNode extends LeafNode {
             postpone(OLD_VERSION_PAUSE_NANOS);
         } else if (text.contains("Loop detected")) {
             postpone(LeafNodes.LONG_PAUSE_NANOS);
-            connection().close(CloseReason.DUPLICATE_ROUTE);
+            connection.close(CloseReason.DUPLICATE_ROUTE);
         }
     }
 

@@ -7,8 +7,9 @@ import dev.natsbroker.broker.cluster.Hashes;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSession;
-import dev.natsbroker.broker.cluster.PeerSubscription;
+import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.message.Message;
@@ -18,7 +19,6 @@ import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the connection's event loop.
  */
-final class Route implements PeerSession {
+final class Route extends PeerSession {
     private static final byte[] JETSTREAM_API = "$JS.API.>".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SERVER_API = "$SYS.REQ.".getBytes(StandardCharsets.US_ASCII);
 
-    private final PeerConnection connection;
     private final Routes routes;
     /** The request that solicited this route; null for an inbound route. */
     private final @Nullable RouteRequest request;
@@ -58,12 +57,11 @@ final class Route implements PeerSession {
     private volatile boolean takesHeaders;
     private volatile boolean takesOrigins;
     private boolean isIntroduced;
-    private boolean isDeciding;
     private boolean isRegistered;
     private volatile boolean isConfirmed;
 
     Route(PeerConnection connection, Routes routes, @Nullable RouteRequest request) {
-        this.connection = connection;
+        super(connection);
         this.routes = routes;
         this.unknown = new UnknownAccounts(connection);
         this.request = request;
@@ -99,17 +97,16 @@ final class Route implements PeerSession {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
-        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
+        PeerHandshake said = read("CONNECT", bytes, offset, length);
         if (said == null) {
-            onMalformed("CONNECT that is not a JSON object");
             return;
         }
-        isDeciding = true;
+        decide();
         routes.check(said, connection.tls(), rejection -> connection.loop().run(() -> checked(rejection)));
     }
 
     private void checked(@Nullable RouteRejection rejection) {
-        isDeciding = false;
+        decided();
         isIntroduced = true;
         if (rejection == null) {
             connection.resumeDecoding();
@@ -121,10 +118,11 @@ final class Route implements PeerSession {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
+        PeerHandshake said = read("INFO", bytes, offset, length);
         if (said == null) {
-            onMalformed("INFO that is not a JSON object");
-        } else if (isRegistered) {
+            return;
+        }
+        if (isRegistered) {
             followPermissions(said);
             routes.owner().run(() -> routes.informed(this, said));
         } else if (!connection.compression().negotiate(said, introduction(), request != null)) {
@@ -144,11 +142,11 @@ final class Route implements PeerSession {
             slot = RouteSlot.of(said);
         }
         grammar = slot.account() == null ? PeerGrammar.ROUTE : PeerGrammar.ACCOUNT_ROUTE;
-        isDeciding = true;
+        decide();
         routes.owner().run(() -> {
             RouteRejection rejection = routes.register(this, said);
             List<Account> carried = rejection == null ? routes.carriedBy(this) : List.of();
-            connection.loop().run(() -> decided(rejection, carried));
+            connection.loop().run(() -> answered(rejection, carried));
         });
     }
 
@@ -169,13 +167,13 @@ final class Route implements PeerSession {
         }
     }
 
-    private void decided(@Nullable RouteRejection rejection, List<Account> carried) {
-        isDeciding = false;
+    private void answered(@Nullable RouteRejection rejection, List<Account> carried) {
+        decided();
         if (connection.isClosing()) {
             return;
         }
         if (rejection != null) {
-            rejection.end(connection, routes.log());
+            rejection.end(connection);
             return;
         }
         isRegistered = true;
@@ -186,9 +184,8 @@ final class Route implements PeerSession {
             routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));
         }
         connection.established();
-        connection
-                .flush(); // Flushes INFO first, and before decoding resumes: a request could otherwise be sent ahead of
-        // the interest in its reply.
+        // INFO goes first, and before decoding resumes: a request could otherwise overtake the interest in its reply.
+        connection.flush();
         announce(carried);
         connection.ping();
         connection.flush();
@@ -236,23 +233,13 @@ final class Route implements PeerSession {
     }
 
     @Override
-    public int maxControlLine() {
-        return routes.maxControlLine();
-    }
-
-    @Override
-    public int maxPayload() {
-        return routes.settings().limits().maxPayload();
-    }
-
-    @Override
-    public boolean isDecoding() {
-        return !connection.isClosing() && !isDeciding;
+    protected PeerLimits limits() {
+        return routes.settings().limits();
     }
 
     @Override
     public void onInterest(PeerInterest interest) {
-        if (!routes.mayExport(interest.subject(), interest.queue())) {
+        if (!routes.settings().exports().maySubscribe(interest.subject(), interest.queue())) {
             return;
         }
         RouteLink account = find(interest.account());
@@ -280,7 +267,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onMessage(PeerMessage message) {
-        connection.countReceived(message.size());
+        connection.countReceived(1, message.size());
         RouteLink account = linkOf(message);
         if (account != null) {
             account.receive(message, connection.loop().router());
@@ -324,8 +311,7 @@ final class Route implements PeerSession {
         if (known != null && known.account() == account) {
             return known;
         }
-        RouteLink made = new RouteLink(
-                this, connection.link(), account, grammar == PeerGrammar.ROUTE, routes.queuesOf(connection.loop()));
+        RouteLink made = new RouteLink(this, account, grammar == PeerGrammar.ROUTE);
         accounts.put(account.name(), made);
         if (known != null) { // the account was removed from the configuration and added again as a new instance
             known.remote().moveTo(made.remote());
@@ -346,8 +332,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onError(byte[] bytes, int offset, int length) {
-        routes.log()
-                .error(connection.label() + "Route Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
+        connection.logError("Route Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
         connection.close(CloseReason.PARSE_ERROR);
     }
 
@@ -373,25 +358,15 @@ final class Route implements PeerSession {
 
     /** The statistics for monitoring. */
     RouteFigures figures(PeerHandshake said, boolean withSubscriptions) {
-        List<PeerSubscription> subscriptions = new ArrayList<>();
-        int count = 0;
-        for (RouteLink account : accounts.values()) {
-            count += account.remote().size();
-            if (withSubscriptions) {
-                subscriptions.addAll(account.remote().list(account.account().name()));
-            }
-        }
+        List<RemoteInterest> announced =
+                accounts.values().stream().map(RouteLink::remote).toList();
         return new RouteFigures(
-                connection.figures(said, count, subscriptions),
+                connection.figures(said, announced, withSubscriptions),
                 request != null,
                 request != null && request.isConfigured(),
                 slot.account(),
                 said.rules("import"),
                 said.rules("export"));
-    }
-
-    boolean isClosing() {
-        return connection.isClosing();
     }
 
     /** The request for another pooled route to the same address, since a host name may resolve to another server. Null for an inbound route. */
@@ -421,11 +396,6 @@ final class Route implements PeerSession {
         return request;
     }
 
-    @Override
-    public PeerConnection connection() {
-        return connection;
-    }
-
     /** Whether the remote server supports headers. */
     boolean takesHeaders() {
         return takesHeaders;
@@ -450,7 +420,7 @@ final class Route implements PeerSession {
 
     /** Whether the permissions of both servers allow sending messages with {@code subject}. */
     boolean mayCarry(byte[] subject) {
-        return permissions.imports(subject) && routes.mayExport(subject, null);
+        return permissions.imports(subject) && routes.settings().exports().maySubscribe(subject, null);
     }
 
     /** Whether the local permissions deny exporting {@code message}, which the remote server matched with a wildcard subscription. */
@@ -465,7 +435,8 @@ final class Route implements PeerSession {
 
     /** Whether this local interest is announced to the remote server. */
     boolean tells(Account account, InterestKey key) {
-        return routes.mayImport(key.subject(), key.queue()) && !isServedThere(account, key.subject());
+        return routes.settings().imports().maySubscribe(key.subject(), key.queue())
+                && !isServedThere(account, key.subject());
     }
 
     /**

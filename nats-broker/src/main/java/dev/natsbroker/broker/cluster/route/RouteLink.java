@@ -56,17 +56,16 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
 
-    /** @param queues the decoder's queue names of the current message */
-    RouteLink(Route route, OutboundLink link, Account account, boolean isNamed, QueueNames queues) {
+    RouteLink(Route route, Account account, boolean isNamed) {
         this.route = route;
-        this.link = link;
+        this.link = route.connection().link();
         this.account = account;
         this.name = account.name().getBytes(StandardCharsets.UTF_8);
         this.field = isNamed ? (account.name() + ' ').getBytes(StandardCharsets.UTF_8) : new byte[0];
         this.messages = PeerMessages.ofRoute(field);
-        this.remote = new RemoteInterest(account.interest(), this, route.connection());
-        this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, queues);
-        this.arrivedQueues = queues;
+        this.remote = new RemoteInterest(account, this, route.connection());
+        this.arrivedQueues = route.connection().queues();
+        this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, arrivedQueues);
         PeerHandshake said = route.peer();
         this.supportsQueueRetry = said != null && QueueRetry.isKnownTo(said);
         this.leavesMappedGroups = said != null && said.is(RouteChecks.IMPORT_GROUP_FIELD);
@@ -154,11 +153,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         }
         byte[] origin = from.origin();
         PeerMessages form = origin != null && route.takesOrigins() ? messagesFrom(origin) : messages;
-        if (route.takesHeaders()) {
-            form.append(target, message, queues);
-        } else {
-            form.appendWithoutHeaders(target, message, queues);
-        }
+        form.append(target, message, queues, route.takesHeaders());
         if (from.hidesReply()) {
             GatewayReplies.hideAgain(message);
         }

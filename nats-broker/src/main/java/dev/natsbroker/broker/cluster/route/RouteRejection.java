@@ -2,7 +2,6 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
-import dev.natsbroker.broker.runtime.ServerLog;
 
 /**
  * The reason why a route is rejected.
@@ -33,10 +32,10 @@ record RouteRejection(String text, CloseReason reason, Audience audience) {
     }
 
     /** Closes {@code connection}; on its event loop. */
-    void end(PeerConnection connection, ServerLog log) {
+    void end(PeerConnection connection) {
         switch (audience) {
             case DEBUG_LOG -> connection.debug(text);
-            case LOG -> log.error(connection.label() + text);
+            case LOG -> connection.logError(text);
             case LOG_AND_PEER -> connection.fail(text, reason);
         }
         connection.close(reason);

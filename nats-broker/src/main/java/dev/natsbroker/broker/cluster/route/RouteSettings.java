@@ -2,8 +2,10 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerLogin;
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ServerLogin;
@@ -12,6 +14,8 @@ import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.transport.PeerTls;
 import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param info this server's INFO, without the cluster name
  * @param systemAccount the system account; null if there is none
  * @param hasJetStream whether this server stores streams
- * @param maxControlLine the limit for control lines of clients, in bytes
  * @param limits the timeouts and limits of a route
  * @param tls the TLS of all routes, or null for plain text
  * @param imports the subjects that this server imports
@@ -35,13 +38,77 @@ record RouteSettings(
         PeerHandshake info,
         @Nullable String systemAccount,
         boolean hasJetStream,
-        int maxControlLine,
+
         PeerLimits limits,
         @Nullable PeerTls tls,
         Permissions imports,
         Permissions exports) {
     /** About an hour with backoff. After that, two servers that know each other only by gossip stay apart even if the network recovers. */
     private static final int DEFAULT_RETRIES = 120;
+
+    private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(30);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Without authentication, this timeout only frees the sockets of silent peers. It must not close the route of a server that is busy starting. */
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Loads the certificates. {@code self} has the INFO fields that this server sends to all other servers. */
+    static RouteSettings of(BrokerOptions options, PeerHandshake self, InetSocketAddress address, PeerHost host) {
+        ClusterOptions cluster = options.cluster();
+        return new RouteSettings(
+                cluster,
+                introduction(self, options, address),
+                options.effectiveSystemAccount(),
+                options.jetStream().enabled(),
+                limitsOf(options),
+                cluster.tls() == null ? null : new PeerTls(cluster.tls(), host.clock(), host.log()),
+                permissions(cluster.importSubjects()),
+                permissions(cluster.exportSubjects()));
+    }
+
+    private static PeerHandshake introduction(PeerHandshake self, BrokerOptions options, InetSocketAddress address) {
+        ClusterOptions cluster = options.cluster();
+        return self.with("port", address.getPort())
+                .with("host", cluster.host())
+                .with("ip", cluster.advertise() == null ? "" : "nats-route://" + cluster.advertise() + "/")
+                .with("auth_required", cluster.login() != null)
+                .with("tls_required", cluster.tls() != null)
+                .with("tls_verify", cluster.tls() != null)
+                .with("import", cluster.importSubjects())
+                .with("export", cluster.exportSubjects())
+                .with(RouteChecks.JETSTREAM_FIELD, options.jetStream().enabled())
+                .with(RouteChecks.REPLICA_FIELD, options.hasJetStreamCluster() ? self.serverName() : "")
+                .with(RouteChecks.IMPORT_GROUP_FIELD, true)
+                .with("lnoc", true)
+                .with("lnocu", true)
+                .with("route_pool_size", Math.max(0, cluster.poolSize()));
+    }
+
+    private static PeerLimits limitsOf(BrokerOptions options) {
+        ClusterOptions cluster = options.cluster();
+        Duration ping = Objects.requireNonNullElse(
+                cluster.pingInterval(), options.timing().pingInterval());
+        PeerLimits limits = PeerLimits.of(
+                options,
+                cluster.writeDeadline(),
+                ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping,
+                cluster.pingMax() > 0 ? cluster.pingMax() : options.timing().pingMax(),
+                Objects.requireNonNullElse(
+                        cluster.timeout(), cluster.login() == null ? SILENCE_TIMEOUT : LOGIN_TIMEOUT));
+        // No PING is sent during the handshake, but a silent peer gets no more time than it would afterward.
+        long staleNanos = limits.pingNanos() * (Math.min(limits.pingMax(), Short.MAX_VALUE) + 1);
+        return limits.withHandshakeNanos(Math.min(limits.handshakeNanos(), staleNanos));
+    }
+
+    /** The configured routes. */
+    List<RouteRequest> requests() {
+        return options.routes().stream().map(this::request).distinct().toList();
+    }
+
+    private RouteRequest request(ServerUrl url) {
+        ServerLogin login = url.login() == null ? options.login() : url.login();
+        return new RouteRequest(url.host(), null, url.port(), login, true, RouteSlot.FIRST, Gossip.DEFAULT);
+    }
 
     /** The rules for subscriptions on the other side of a route. */
     static Permissions permissions(SubjectRules rules) {
@@ -61,8 +128,7 @@ record RouteSettings(
                 .withAlways("echo", true)
                 .withAlways("verbose", false)
                 .withAlways("pedantic", false)
-                .with("user", login == null ? "" : login.user())
-                .with("pass", login == null || login.password() == null ? "" : login.password())
+                .withLogin(login)
                 .withAlways("tls_required", options.tls() != null)
                 .withAlways("headers", true)
                 .with("name", info.serverId())

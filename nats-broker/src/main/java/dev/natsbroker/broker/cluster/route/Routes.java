@@ -8,21 +8,24 @@ import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
+import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.Network;
-import java.util.Collection;
+import dev.natsbroker.broker.transport.BindFailedException;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,17 +35,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the routes of this server: which servers it dials, and which of two duplicate routes it keeps.
+ * The route listener and the routes of this server: which servers it dials, and which of two duplicate routes it keeps.
  *
  * <p>Owned by one event loop, {@link #owner()}; connections on other loops submit their calls to that loop.
  */
-public final class Routes {
+public final class Routes implements AutoCloseable {
     /** Selects the subscriptions that are announced to other servers. */
     static final Predicate<Subscription> ANNOUNCED =
             subscription -> subscription.sink().isAnnounced();
 
-    /** The limit for control lines between servers, as a multiple of the limit for clients. */
-    private static final int LINE_FACTOR = 16;
+    private static final int NAME_LENGTH = 22;
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The delay after the other server has rejected a route: it may have been busy, or differ in its configuration. */
@@ -55,6 +57,8 @@ public final class Routes {
     private static final String KIND = "Router";
 
     private final PeerHost host;
+    private final PeerPort port;
+    private final PeerHandshake self;
     private final Accounts accounts;
     private final LoopContext owner;
     private final DialerFactory dialerFactory;
@@ -70,31 +74,34 @@ public final class Routes {
     private boolean isStopped;
 
     /**
-     * The routes of one server.
+     * Binds the listener; routes are accepted and solicited once {@link #start} is called.
      *
-     * @param loops serve the connections; the first loop owns this object
-     * @param name the initial name of the cluster, until another one is adopted
+     * @param self the INFO fields that this server sends to all other servers
+     * @throws BindFailedException if the address cannot be listened on
      */
-    Routes(
-            PeerHost host,
-            Accounts accounts,
-            List<LoopContext> loops,
-            Network network,
-            RouteSettings settings,
-            ClusterName name,
-            RouteEvents events) {
+    public Routes(BrokerOptions options, PeerHandshake self, PeerHost host, RouteEvents events) {
+        ClusterOptions cluster = options.cluster();
         this.host = host;
-        this.accounts = accounts;
-        this.owner = loops.get(0);
-        this.dialerFactory = new DialerFactory(loops, network, host.random());
-        this.settings = settings;
-        this.name = name;
+        this.port = PeerPort.open(cluster.host(), cluster.port(), host.network());
+        this.self = self;
+        this.accounts = host.accounts();
+        this.owner = host.owner();
+        this.dialerFactory = new DialerFactory(host);
+        this.settings = RouteSettings.of(options, self, port.address(), host);
+        // In a super-cluster, the cluster name defaults to the gateway name by which other clusters know it.
+        String configured = cluster.name() == null ? options.gateway().name() : cluster.name();
+        this.name = new ClusterName(configured == null ? host.randomName(NAME_LENGTH) : configured, configured == null);
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
         this.peers = new ClusterPeers(events);
         this.lostPeers = new LostPeers(owner.timers());
         this.pins = new AccountPins(accounts, peers, host.log());
-        this.dialers = new RouteDialers(this, network);
+        this.dialers = new RouteDialers(this, host.network());
+    }
+
+    /** The listen address. */
+    public InetSocketAddress address() {
+        return port.address();
     }
 
     /** The loop that owns this object. */
@@ -132,16 +139,6 @@ public final class Routes {
         checker.execute(() -> answer.accept(RouteChecks.rejectionOfConnect(connect, tls, settings, name)));
     }
 
-    /** Whether this server announces its own subscriptions with this subject and queue group. */
-    boolean mayImport(byte[] subject, byte @Nullable [] queue) {
-        return settings.imports().maySubscribe(subject, queue);
-    }
-
-    /** Whether others may subscribe here with this subject and queue group. */
-    boolean mayExport(byte[] subject, byte @Nullable [] queue) {
-        return settings.exports().maySubscribe(subject, queue);
-    }
-
     /** The listener for requests from other clusters. */
     GatewayReplies.Listener gatewayReplies() {
         return gatewayReplies;
@@ -158,21 +155,12 @@ public final class Routes {
      * @param reply a reply from another cluster, whose subject still has the gateway prefix
      */
     public @Nullable LinkSink linkForReply(Message reply, MatchCache receivers) {
-        return ReplyRoutes.linkForReply(reply, receivers, peers.routes());
-    }
-
-    int maxControlLine() {
-        return settings.maxControlLine() * LINE_FACTOR;
+        return peers.linkForReply(reply, receivers);
     }
 
     @Nullable
     Account account(String accountName) {
         return accounts.find(accountName);
-    }
-
-    /** The queue names of the current message in the decoder of {@code loop}. */
-    QueueNames queuesOf(LoopContext loop) {
-        return host.decoderOf(loop).queues();
     }
 
     // ---- connection lifecycle; on the owner ----
@@ -224,7 +212,7 @@ public final class Routes {
             present.connection().requestClose(CloseReason.DUPLICATE_ROUTE);
         }
         if (isNew) {
-            host.log().info(route.connection().label() + "Route connection registered");
+            route.connection().logInfo("Route connection registered");
             lostPeers.joined(peer, route);
             Gossip.spread(route, said, peers.all());
             peers.publishUrls();
@@ -347,8 +335,10 @@ public final class Routes {
 
     // ---- connecting ----
 
-    /** Connects to the configured servers. */
-    void start(Collection<RouteRequest> configured) {
+    /** Starts accepting routes, and connects to the configured servers. */
+    public void start() {
+        port.accept(socket -> opened(socket, null));
+        List<RouteRequest> configured = settings.requests();
         owner.run(() -> dialers.addConfigured(configured));
     }
 
@@ -376,8 +366,17 @@ public final class Routes {
 
     // ---- external changes ----
 
-    /** Applies new settings and the new list of {@code configured} servers. Any thread. */
-    void apply(RouteSettings changed, List<RouteRequest> configured) {
+    /**
+     * Loads the reloadable settings: the configured routes, credentials, permissions, certificates, compression and pinned accounts.
+     *
+     * @return the action that applies them
+     */
+    public Runnable prepare(BrokerOptions options) {
+        RouteSettings changed = RouteSettings.of(options, self, port.address(), host);
+        return () -> apply(changed, changed.requests());
+    }
+
+    private void apply(RouteSettings changed, List<RouteRequest> configured) {
         // Before the reload returns: the next connection must use the new certificate and credentials.
         RouteSettings before = settings;
         settings = changed;
@@ -419,8 +418,15 @@ public final class Routes {
         return peers.infoValues(field);
     }
 
-    /** Stops dialing, and closes all routes. */
-    public void stop() {
+    /** The names of the connected servers, or of those among them that can hold replicas. */
+    public Set<String> servers(boolean withReplicas) {
+        return Set.copyOf(said(withReplicas ? RouteChecks.REPLICA_FIELD : "server_name"));
+    }
+
+    /** Stops dialing, and closes the port and all routes. */
+    @Override
+    public void close() {
+        port.close();
         owner.run(() -> {
             isStopped = true;
             dialers.stop();

@@ -7,16 +7,16 @@ import dev.natsbroker.broker.cluster.PeerStatistics;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.gateway.GatewayEvents;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
-import dev.natsbroker.broker.cluster.gateway.GatewayService;
+import dev.natsbroker.broker.cluster.gateway.Gateways;
 import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Eligibility;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
-import dev.natsbroker.broker.cluster.leaf.LeafService;
+import dev.natsbroker.broker.cluster.leaf.LeafNodes;
 import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.cluster.route.RouteEvents;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
-import dev.natsbroker.broker.cluster.route.RouteService;
+import dev.natsbroker.broker.cluster.route.Routes;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
@@ -38,7 +38,6 @@ import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -59,9 +58,9 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     private final ClientService clients;
     private final PeerHost host;
     private final JetStreamExtension extension;
-    private final @Nullable RouteService routes;
-    private final LeafService leafNodes;
-    private final @Nullable GatewayService gateways;
+    private final @Nullable Routes routes;
+    private final LeafNodes leafNodes;
+    private final @Nullable Gateways gateways;
     /** Where other clusters reach this server. */
     private volatile List<String> ownGatewayUrls = List.of();
 
@@ -81,43 +80,48 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         this.broker = server.view();
         this.clients = clients;
         this.host = new PeerHost(
-                environment.clock(), server.log(), environment.random(), broker.clients()::nextId, slowLogins);
+                broker.accounts(),
+                server.network(),
+                environment.clock(),
+                server.log(),
+                environment.random(),
+                broker.clients()::nextId,
+                slowLogins);
         this.extension = new JetStreamExtension(broker::options, this::eligibility, server.log());
-        this.routes = options.cluster().enabled() ? openRoutes(server.network()) : null;
-        this.leafNodes = openLeafNodes(server.network(), admission);
-        this.gateways = options.gateway().enabled() ? openGateways(server.network()) : null;
+        this.routes = options.cluster().enabled() ? openRoutes() : null;
+        this.leafNodes = openLeafNodes(admission);
+        this.gateways = options.gateway().enabled() ? openGateways() : null;
         if (gateways != null && routes != null) {
-            routes.routes().gatewayReplies(gateways.gateways().replies());
+            routes.gatewayReplies(gateways.replies());
         }
     }
 
     /** Reports the leaf nodes that connect and disconnect. */
     public void watchLeafNodes(LeafWatcher watcher) {
-        leafNodes.nodes().watch(watcher);
+        leafNodes.watch(watcher);
     }
 
     /** Accepts leaf nodes at the WebSocket port, too, if this server accepts any. */
     public void acceptLeafNodesAt(WebSocketListener webSocket) {
         if (leafNodes.address() != null) {
-            webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
+            webSocket.acceptLeafNodes(leafNodes::accept);
         }
     }
 
-    private RouteService openRoutes(Network network) {
+    private Routes openRoutes() {
         ClusterOptions cluster = broker.options().cluster();
-        RouteService opened = RouteService.open(broker.options(), self(), broker.accounts(), network, host, this);
-        broker.accounts().watch(opened.routes()::accountAdded);
+        Routes opened = new Routes(broker.options(), self(), host, this);
+        broker.accounts().watch(opened::accountAdded);
         ServerLog log = host.log();
         log.info("Listening for route connections on "
                 + ClientAddresses.withPort(cluster.host(), opened.address().getPort()));
-        log.info("Cluster name is " + opened.routes().clusterName());
+        log.info("Cluster name is " + opened.clusterName());
         return opened;
     }
 
-    private LeafService openLeafNodes(Network network, Supplier<ConnectionAdmission> admission) {
+    private LeafNodes openLeafNodes(Supplier<ConnectionAdmission> admission) {
         LeafNodeOptions options = broker.options().leafNodes();
-        LeafService opened = LeafService.open(
-                broker.options(), self(), broker.accounts(), network, host, admission, this::clusterName, extension);
+        LeafNodes opened = new LeafNodes(broker.options(), self(), host, admission, this::clusterName, extension);
         InetSocketAddress address = opened.address();
         if (address != null) {
             host.log()
@@ -127,10 +131,10 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return opened;
     }
 
-    private GatewayService openGateways(Network network) {
+    private Gateways openGateways() {
         GatewayOptions options = broker.options().gateway();
-        GatewayService opened = GatewayService.open(broker.options(), self(), broker.accounts(), network, host, this);
-        broker.accounts().watch(opened.gateways()::accountAdded);
+        Gateways opened = new Gateways(broker.options(), self(), host, this);
+        broker.accounts().watch(opened::accountAdded);
         host.log().info("Gateway name is " + options.name());
         host.log()
                 .info("Listening for gateways connections on "
@@ -160,18 +164,15 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         if (routes != null) {
             if (!options.cluster().noAdvertise()) {
                 ConnectUrls.Addresses own = clients.urls().advertiseOwn(broker);
-                routes.routes()
-                        .inform(info ->
-                                info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
+                routes.inform(
+                        info -> info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
             }
             if (!options.leafNodes().noAdvertise()) { // nats-server accepts exactly one
-                routes.routes()
-                        .inform(info -> info.with(
-                                "leafnode_urls",
-                                ownLeafNodeUrls().stream().limit(1).toList()));
+                routes.inform(info -> info.with(
+                        "leafnode_urls", ownLeafNodeUrls().stream().limit(1).toList()));
             }
             if (options.extendsJetStream() && eligibility() != Eligibility.OTHER_CLUSTER) {
-                routes.routes().inform(info -> info.with(EXTENDS_FIELD, broker.serverName()));
+                routes.inform(info -> info.with(EXTENDS_FIELD, broker.serverName()));
             }
             routes.start();
         }
@@ -181,7 +182,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                     options.gateway().host(),
                     gateways.address().getPort());
             if (routes != null) {
-                routes.routes().inform(info -> info.with("gateway_url", ownGatewayUrls.get(0)));
+                routes.inform(info -> info.with("gateway_url", ownGatewayUrls.get(0)));
             }
             gateways.start();
         }
@@ -217,7 +218,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         if (routes == null) {
             return Eligibility.MAY_JOIN;
         }
-        if (!routes.routes().said(EXTENDS_FIELD).containsAll(routedServers(true))) {
+        if (!routes.said(EXTENDS_FIELD).containsAll(routedServers(true))) {
             return Eligibility.OTHER_CLUSTER;
         }
         return 1 + routedServers(false).size() > configuredServers() / 2 ? Eligibility.MAY_JOIN : Eligibility.UNKNOWN;
@@ -264,10 +265,10 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     /** How many servers the configured routes lead to, as far as that is known. */
     private int configuredServers() {
-        return routes == null ? 0 : routes.routes().configuredServers();
+        return routes == null ? 0 : routes.configuredServers();
     }
 
-    /** See {@link RouteService#servers}. */
+    /** See {@link Routes#servers}. */
     private Set<String> routedServers(boolean withReplicas) {
         return routes == null ? Set.of() : routes.servers(withReplicas);
     }
@@ -277,7 +278,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public void enterLameDuckMode() {
         clients.urls().withdrawOwn();
         if (routes != null) {
-            routes.routes().inform(info -> info.with("ldm", true));
+            routes.inform(info -> info.with("ldm", true));
         }
     }
 
@@ -288,14 +289,14 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
             clients.announce();
         }
         if (!broker.options().leafNodes().noAdvertise()) {
-            leafNodes.nodes().advertiseWebSockets(webSocketUrls);
+            leafNodes.advertiseWebSockets(webSocketUrls);
         }
     }
 
     @Override
     public void leafNodeUrlsChanged(List<String> urls) {
         if (!broker.options().leafNodes().noAdvertise()) {
-            leafNodes.nodes().advertise(urls);
+            leafNodes.advertise(urls);
         }
     }
 
@@ -303,14 +304,14 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public void gatewayUrlsChanged(List<String> urls) {
         othersGatewayUrls = urls;
         if (gateways != null) {
-            gateways.gateways().urlsChanged();
+            gateways.urlsChanged();
         }
     }
 
     @Override
     public void clusterHeard(String name, List<String> urls) {
         if (gateways != null) {
-            gateways.gateways().heard(name, urls);
+            gateways.heard(name, urls);
         } else {
             host.log()
                     .error("Received information about gateway " + Subjects.quote(name)
@@ -336,7 +337,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     @Override
     public void clusterFound(String name, List<String> urls) {
         if (routes != null) {
-            routes.routes().sendInfo(newsOf(name, urls));
+            routes.sendInfo(newsOf(name, urls));
         }
     }
 
@@ -344,7 +345,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public List<PeerHandshake> otherClusters() {
         List<PeerHandshake> news = new ArrayList<>();
         if (gateways != null) {
-            gateways.gateways().known().forEach((name, urls) -> news.add(newsOf(name, urls)));
+            gateways.known().forEach((name, urls) -> news.add(newsOf(name, urls)));
         }
         return news;
     }
@@ -360,13 +361,13 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public @Nullable LinkSink linkForReply(Message reply, MatchCache receivers) {
-        return routes == null ? null : routes.routes().linkForReply(reply, receivers);
+        return routes == null ? null : routes.linkForReply(reply, receivers);
     }
 
     @Override
     public void clusterNamed(String name) {
         clients.announce();
-        leafNodes.nodes().refresh();
+        leafNodes.refresh();
     }
 
     @Override
@@ -381,36 +382,34 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public @Nullable String clusterName() {
-        return routes == null
-                ? broker.options().cluster().name()
-                : routes.routes().clusterName();
+        return routes == null ? broker.options().cluster().name() : routes.clusterName();
     }
 
     @Override
     public List<RouteFigures> routes(boolean withSubscriptions) {
-        return routes == null ? List.of() : routes.routes().figures(withSubscriptions);
+        return routes == null ? List.of() : routes.figures(withSubscriptions);
     }
 
     @Override
     public List<String> missingServers() {
-        return routes == null ? List.of() : routes.routes().missingServers();
+        return routes == null ? List.of() : routes.missingServers();
     }
 
     @Override
     public void connectRoutesNow() {
         if (routes != null) {
-            routes.routes().connectNow();
+            routes.connectNow();
         }
     }
 
     @Override
     public List<LeafFigures> leafNodes(boolean withSubscriptions) {
-        return leafNodes.nodes().figures(withSubscriptions);
+        return leafNodes.figures(withSubscriptions);
     }
 
     @Override
     public GatewayFigures gateways(boolean withSubscriptions) {
-        return gateways == null ? GatewayFigures.NONE : gateways.gateways().figures(withSubscriptions);
+        return gateways == null ? GatewayFigures.NONE : gateways.figures(withSubscriptions);
     }
 
     @Override
@@ -430,7 +429,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public List<ClosedLeafNode> closedLeafNodes() {
-        return leafNodes.nodes().closed();
+        return leafNodes.closed();
     }
 
     @Override
