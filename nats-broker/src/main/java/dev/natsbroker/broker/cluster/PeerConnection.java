@@ -5,7 +5,6 @@ import dev.natsbroker.broker.link.LinkHandler;
 import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
-import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.QueueNames;
@@ -40,26 +39,20 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private static final int NAME_SHOWN_MAX = 128;
     private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final long id;
     private final String kind;
     private final PeerHost host;
     private final InterestBudget interestBudget;
     private final PeerLimits limits;
     private final Inbound inbound;
-    private final Throttle throttle;
     private final PeerDecoder decoder;
     private final DecoderState decoderState = new DecoderState();
     private final Liveness liveness;
     private final PeerSession session;
     private final PeerCompression compression;
-    private final Moment start;
     private final InetSocketAddress address;
     private Timers.@Nullable Timer handshakeTimer;
-    private volatile @Nullable TlsInfo tls;
     private volatile String shownName = "";
     private volatile long lastReadNanos;
-    private long inMessages;
-    private long inBytes;
 
     /**
      * Creates a connection.
@@ -75,8 +68,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
             LoopContext loop,
             InetSocketAddress address,
             Function<PeerConnection, PeerSession> sessions) {
-        super(loop, limits.link());
-        this.id = host.nextId();
+        super(loop, limits.link(), host.nextId(), host.clock());
         this.kind = kind;
         this.host = host;
         this.interestBudget = new InterestBudget(host.interestMemory()
@@ -86,8 +78,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         this.inbound = new Inbound(link, this);
         this.decoder = host.decoderOf(loop);
         this.liveness = new Liveness(this, host.clock(), loop.timers());
-        this.throttle = new Throttle(this, host.clock());
-        this.start = Moment.now(host.clock());
         this.lastReadNanos = host.clock().nanoTime();
         this.session = sessions.apply(this);
         this.compression = new PeerCompression(this, host, session::compressionOptions);
@@ -182,11 +172,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return !session.connectRequired();
     }
 
-    /** The negotiated TLS parameters; null without TLS. */
-    public @Nullable TlsInfo tls() {
-        return tls;
-    }
-
     /** The compression, which the session negotiates. */
     public PeerCompression compression() {
         return compression;
@@ -209,11 +194,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     protected Inbound inbound() {
         return inbound;
-    }
-
-    /** The rate limits of the connection. */
-    public Throttle throttle() {
-        return throttle;
     }
 
     @Override
@@ -245,20 +225,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public void ended() {
         close(CloseReason.CLIENT_CLOSED);
-    }
-
-    /** Counts messages from the other server, with {@code bytes} of headers and payload in all. */
-    public void countReceived(int messages, int bytes) {
-        inMessages += messages;
-        inBytes += bytes;
-        loop.counters().received(messages, bytes);
-    }
-
-    // ---- writing ----
-
-    /** The outbound link to the remote server. */
-    public OutboundLink link() {
-        return link;
     }
 
     // ---- liveness ----
@@ -328,7 +294,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     protected void onClose(CloseReason reason) {
-        throttle.close();
         logInfo(kind + " connection closed: " + reason.text());
         loop.timers().cancel(handshakeTimer);
         liveness.stop();
@@ -359,11 +324,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return interestBudget;
     }
 
-    /** The connection ID. */
-    public long id() {
-        return id;
-    }
-
     /** The remote address. */
     public InetSocketAddress address() {
         return address;
@@ -384,16 +344,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Writes a debug line about this connection. */
     public void debug(String text) {
         host.log().debug(label() + text);
-    }
-
-    /** Writes an info line about this connection. */
-    public void logInfo(String text) {
-        host.log().info(label() + text);
-    }
-
-    /** Writes an error line about this connection. */
-    public void logError(String text) {
-        host.log().error(label() + text);
     }
 
     /** The last measured round-trip time, 0 if there is none. Any thread. */

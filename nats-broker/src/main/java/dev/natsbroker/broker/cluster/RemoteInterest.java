@@ -3,7 +3,6 @@ package dev.natsbroker.broker.cluster;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.InterestKey;
-import java.util.stream.Stream;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Subscription;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

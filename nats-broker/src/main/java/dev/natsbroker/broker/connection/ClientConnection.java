@@ -8,7 +8,6 @@ import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.LinkHandler;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
-import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.MessageSender;
@@ -34,18 +33,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by its event loop, except where noted.
  */
 public final class ClientConnection extends LinkHandler implements MessageSender {
-    private final long id;
     private final Clients clients;
     private final @Nullable WebRequest web;
     private final ConnectionType type;
     private final ClientProtocol session;
     private final Inbound inbound;
-    private final Throttle throttle;
     private final ClientLabel label;
-    private final Moment start;
-    private volatile @Nullable TlsInfo tls;
-    private long inMessages;
-    private long inBytes;
     private long stalls;
 
     /** A connection from {@code remoteAddress} on {@code loop}. */
@@ -73,17 +66,14 @@ public final class ClientConnection extends LinkHandler implements MessageSender
             @Nullable WebRequest web,
             ConnectionType type,
             Function<ClientConnection, ClientProtocol> protocol) {
-        super(loop, settingsOf(clients, web).link());
+        super(loop, settingsOf(clients, web).link(), clients.nextId(), clients.clock());
         this.type = type;
-        this.id = clients.nextId();
         this.clients = clients;
         this.web = web;
         this.tls = web == null ? null : web.tls();
         this.label = new ClientLabel(remoteAddress, id, type, web);
-        this.throttle = new Throttle(this, clients.clock());
-        this.start = Moment.now(clients.clock());
         this.session = protocol.apply(this);
-        this.inbound = new Inbound(link, session.newReader());
+        this.inbound = new Inbound(link, session.reader());
     }
 
     /** Registers the connection and sends INFO, unless the server is full. Called on the event loop. */
@@ -174,24 +164,12 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         return inbound;
     }
 
-    /** The rate limits of the connection. */
-    public Throttle throttle() {
-        return throttle;
-    }
-
     /** Counts a stall of this client by slow receivers, if it is long enough to report. */
     public void countStall(long nanos) {
         if (nanos >= OutboundLink.LONG_STALL_NANOS) {
             stalls++;
             clients.countStall();
         }
-    }
-
-    /** Counts messages of this client, with {@code bytes} of headers and payload in total. */
-    public void countPublished(int messages, long bytes) {
-        inMessages += messages;
-        inBytes += bytes;
-        loop.counters().received(messages, bytes);
     }
 
     @Override
@@ -204,18 +182,10 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         throttle.pause(nanos);
     }
 
-    // ---- writing ----
-
-    /** The outbound side of the connection. */
-    public OutboundLink link() {
-        return link;
-    }
-
     // ---- closing ----
 
     @Override
     protected void onClose(CloseReason reason) {
-        throttle.close();
         clients.debug(this, "Client connection closed: " + reason.text());
         session.countPublished();
         clients.close(this, reason);
@@ -228,9 +198,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         if (!(cause instanceof IOException)) {
             clients.memory().note(cause);
             boolean malformed = cause instanceof DecoderException;
-            clients.log()
-                    .error(label()
-                            + (malformed ? "read error: " + cause.getMessage() : "Client connection failed: " + cause));
+            logError(malformed ? "read error: " + cause.getMessage() : "Client connection failed: " + cause);
         }
         abort(CloseReason.READ_ERROR);
     }
@@ -252,11 +220,6 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     @Override
     protected ServerLog log() {
         return clients.log();
-    }
-
-    /** The connection ID. */
-    public long id() {
-        return id;
     }
 
     /** Whether the client is authenticated, and so may send operations other than CONNECT. */
@@ -309,11 +272,6 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         return web == null ? options : web.complete(options);
     }
 
-    @Nullable
-    TlsInfo tls() {
-        return tls;
-    }
-
     String ip() {
         return label.ip();
     }
@@ -364,25 +322,23 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         ConnectOptions options = session.options();
         long idleNanos = clients.clock().nanoTime() - session.lastActivityNanos();
         return new ClientSnapshot(
-                        traffic(),
-                        clients.clock().now().minusNanos(idleNanos),
-                        session.roundTripNanos(),
-                        session.subscriptionCount(),
-                        options.name(),
-                        options.lang(),
-                        options.version(),
-                        tls,
-                        login.userName(),
-                        login.accountName(),
-                        login.proxy(),
-                        login.signed(),
-                        login.userLimits().expiresSeconds(),
-                        withSubscriptions
-                                ? session.subscriptions().stream()
-                                        .map(this::snapshotOf)
-                                        .toList()
-                                : List.of())
-                .withMqttClient(session.mqttClient());
+                traffic(),
+                clients.clock().now().minusNanos(idleNanos),
+                session.roundTripNanos(),
+                session.subscriptionCount(),
+                options.name(),
+                options.lang(),
+                options.version(),
+                tls,
+                login.userName(),
+                login.accountName(),
+                login.proxy(),
+                login.signed(),
+                login.userLimits().expiresSeconds(),
+                withSubscriptions
+                        ? session.subscriptions().stream().map(this::snapshotOf).toList()
+                        : List.of(),
+                session.mqttClient());
     }
 
     private ClientSnapshot.SubscriptionSnapshot snapshotOf(Subscription subscription) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link ClientConnection} speaks: NATS or MQTT. Owned by the connection's event loop, except where noted. */
 public interface ClientProtocol {
 
-    /** Creates the decoder of the connection's input. Called once. */
-    Inbound.Reader newReader();
+    /** The decoder of the connection's input. Called once. */
+    Inbound.Reader reader();
 
     /** The client's login. */
     Login login();

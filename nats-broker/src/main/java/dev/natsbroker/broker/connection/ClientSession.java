@@ -6,6 +6,7 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.Arguments;
+import dev.natsbroker.broker.protocol.ClientDecoder;
 import dev.natsbroker.broker.protocol.ClientOperations;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the connection's event loop, except for the queries that {@link ClientDelivery} makes on publishers' threads, which
  * read fields that were set before a subscription became visible.
  */
-final class ClientSession implements ClientProtocol, ClientOperations {
+final class ClientSession implements ClientProtocol, ClientOperations, Inbound.Reader, Liveness.Target {
     private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ClientConnection connection;
@@ -36,6 +37,7 @@ final class ClientSession implements ClientProtocol, ClientOperations {
     private final ClientPublisher publisher;
     private final ClientSubscriptions subscriptions;
     private final ProtocolTrace trace;
+    private final ClientDecoder decoder;
     private final DecoderState decoderState = new DecoderState();
     private ClientSettings settings;
     private volatile ConnectOptions options = ConnectOptions.DEFAULTS;
@@ -60,8 +62,9 @@ final class ClientSession implements ClientProtocol, ClientOperations {
         this.clients = clients;
         this.settings = connection.settings();
         this.maxPayload = settings.maxPayload();
+        this.decoder = clients.decoderOf(loop);
         this.trace = new ProtocolTrace(connection, clients);
-        this.liveness = new Liveness(new ClientPings(connection, this, clients), clients.clock(), loop.timers());
+        this.liveness = new Liveness(this, clients.clock(), loop.timers());
         this.login = new Login(this, connection, clients, loop);
         ClientSink sink = new ClientDelivery(connection, this, login);
         this.publisher = new ClientPublisher(connection, this, sink, trace);
@@ -69,8 +72,8 @@ final class ClientSession implements ClientProtocol, ClientOperations {
     }
 
     @Override
-    public Inbound.Reader newReader() {
-        return new ClientReader(connection, this, clients.decoderOf(connection.loop()), decoderState);
+    public Inbound.Reader reader() {
+        return this;
     }
 
     @Override
@@ -110,6 +113,44 @@ final class ClientSession implements ClientProtocol, ClientOperations {
                 maxPayload,
                 connectInfo);
         connection.send(info.encode(personal));
+    }
+
+    // ---- reading ----
+
+    @Override
+    public int decode(byte[] bytes, int from, int to, boolean hasMore) {
+        int used = decoder.decode(this, decoderState, bytes, from, to, hasMore);
+        if (activeInRead || publishedInRead > 0) {
+            activeInRead = false;
+            liveness.active();
+        }
+        countPublished();
+        return used;
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return !isDecoding();
+    }
+
+    @Override
+    public boolean isClosing() {
+        return connection.isClosing();
+    }
+
+    @Override
+    public boolean allowsCoalescing() {
+        return true;
+    }
+
+    @Override
+    public void stalled(long nanos) {
+        connection.countStall(nanos);
+    }
+
+    @Override
+    public void ended() {
+        connection.close(CloseReason.CLIENT_CLOSED);
     }
 
     // ---- queries of the decoder ----
@@ -273,12 +314,6 @@ final class ClientSession implements ClientProtocol, ClientOperations {
         }
     }
 
-    /** Sends a liveness PING to the client. */
-    void sendPing() {
-        connection.send(ControlLines.PING);
-        trace.out("PING");
-    }
-
     @Override
     public void onPong() {
         trace.in("PONG");
@@ -294,23 +329,21 @@ final class ClientSession implements ClientProtocol, ClientOperations {
 
     @Override
     public void onError(byte[] bytes, int offset, int length) {
-        clients.log()
-                .error(connection.label() + "Client Error "
-                        + new String(bytes, offset, length, StandardCharsets.UTF_8));
+        connection.logError("Client Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
         connection.close(CloseReason.PARSE_ERROR);
     }
 
     @Override
     public void onViolation(ProtocolError error) {
         if (error == ProtocolError.AUTHORIZATION_VIOLATION) {
-            clients.log().error(connection.label() + "authentication error");
+            connection.logError("authentication error");
         }
         fail(error);
     }
 
     @Override
     public void onMalformed(String problem) {
-        clients.log().error(connection.label() + problem);
+        connection.logError(problem);
         connection.close(CloseReason.PROTOCOL_VIOLATION);
     }
 
@@ -343,14 +376,14 @@ final class ClientSession implements ClientProtocol, ClientOperations {
             case INVALID_SUBJECT, INVALID_PUBLISH_SUBJECT, AUTHORIZATION_VIOLATION -> {}
             case AUTHENTICATION_TIMEOUT -> clients.debug(connection, error.text());
             case STALE_CONNECTION -> clients.debug(connection, "Stale Client Connection - Closing");
-            default -> clients.log().error(connection.label() + error.text());
+            default -> connection.logError(error.text());
         }
     }
 
     /** Sends and logs an error without closing the connection. */
     void deny(byte[] line, String logText) {
         reject(line);
-        clients.log().error(connection.label() + logText);
+        connection.logError(logText);
     }
 
     /** Sends an error without logging it or closing the connection. */
@@ -359,20 +392,46 @@ final class ClientSession implements ClientProtocol, ClientOperations {
         trace.outError(line);
     }
 
-    /** Called once after the operations of a read. */
-    void endOfRead() {
-        if (activeInRead || publishedInRead > 0) {
-            activeInRead = false;
-            liveness.active();
-        }
-        countPublished();
+    @Override
+    public void countPublished() {
+        connection.countReceived(publishedInRead, bytesInRead);
+        publishedInRead = 0;
+        bytesInRead = 0;
+    }
+
+    // ---- liveness ----
+
+    @Override
+    public long pingIntervalNanos() {
+        return connection.settings().pingIntervalNanos();
     }
 
     @Override
-    public void countPublished() {
-        connection.countPublished(publishedInRead, bytesInRead);
-        publishedInRead = 0;
-        bytesInRead = 0;
+    public int pingMax() {
+        return clients.settings().pingMax();
+    }
+
+    @Override
+    public void pingTimerFired() {
+        clients.debug(connection, "Client Ping Timer");
+    }
+
+    @Override
+    public boolean wasThrottled() {
+        return connection.throttle().takeWasPaused();
+    }
+
+    @Override
+    public void sendPing() {
+        connection.send(ControlLines.PING);
+        trace.out("PING");
+        connection.flush();
+    }
+
+    @Override
+    public void closeAsStale() {
+        fail(ProtocolError.STALE_CONNECTION);
+        connection.flush();
     }
 
     // ---- queries of deliveries, on publishers' threads ----

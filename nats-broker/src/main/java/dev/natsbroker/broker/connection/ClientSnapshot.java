@@ -36,59 +36,6 @@ public record ClientSnapshot(
         long expiresSeconds,
         List<SubscriptionSnapshot> subscriptionList,
         @Nullable String mqttClient) {
-    /** Describes a peer that does not use MQTT. */
-    public ClientSnapshot(
-            Traffic traffic,
-            Instant lastActivity,
-            long rttNanos,
-            int subscriptions,
-            @Nullable String name,
-            @Nullable String lang,
-            @Nullable String version,
-            @Nullable TlsInfo tls,
-            @Nullable String user,
-            String account,
-            @Nullable String proxy,
-            @Nullable SignedUser signed,
-            long expiresSeconds,
-            List<SubscriptionSnapshot> subscriptionList) {
-        this(
-                traffic,
-                lastActivity,
-                rttNanos,
-                subscriptions,
-                name,
-                lang,
-                version,
-                tls,
-                user,
-                account,
-                proxy,
-                signed,
-                expiresSeconds,
-                subscriptionList,
-                null);
-    }
-
-    /** Returns a copy with the given MQTT client identifier. */
-    public ClientSnapshot withMqttClient(@Nullable String clientId) {
-        return new ClientSnapshot(
-                traffic,
-                lastActivity,
-                rttNanos,
-                subscriptions,
-                name,
-                lang,
-                version,
-                tls,
-                user,
-                account,
-                proxy,
-                signed,
-                expiresSeconds,
-                subscriptionList,
-                clientId);
-    }
 
     /** The description of the client in advisories. */
     public SenderInfo origin() {

@@ -247,7 +247,7 @@ public final class Login implements Authentication.Peer {
         }
         Rejection rejection = result.rejection();
         if (rejection.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
-            clients.log().error(connection.label() + result.reason());
+            connection.logError(result.reason());
         }
         session.fail(rejection.error(), rejection.closeReason());
     }

@@ -72,7 +72,7 @@ final class ConsolePort implements Part.Running {
                 .handshakeTimeout(REQUEST_TIMEOUT)
                 .build();
         try {
-            return WebSocketListener.bind(
+            return new WebSocketListener(
                     socket,
                     server.network(),
                     server.view().clients(),

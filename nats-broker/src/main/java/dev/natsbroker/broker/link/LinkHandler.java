@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,7 +11,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The socket handling that client and server connections share: the {@link OutboundLink}, the handling of a slow consumer, and closing exactly
+ * What client and server connections share: the {@link OutboundLink}, the counters, the handling of a slow consumer, and closing exactly
  * once, for one reason. A base class, so that a connection needs no additional object. Owned by its event loop.
  */
 public abstract class LinkHandler extends ChannelInboundHandlerAdapter implements LinkOwner, TlsCandidate {
@@ -19,13 +21,23 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     /** The outbound link to the peer. */
     protected final OutboundLink link;
 
+    protected final long id;
+    protected final Throttle throttle;
+    protected final Moment start;
+    protected volatile @Nullable TlsInfo tls;
+    protected long inMessages;
+    protected long inBytes;
+
     private volatile @Nullable CloseReason closeReason;
 
     /** A connection on {@code loop}. */
-    @SuppressWarnings("this-escape") // the link only keeps the reference
-    protected LinkHandler(LoopContext loop, LinkLimits limits) {
+    @SuppressWarnings("this-escape") // the link and the throttle only keep the reference
+    protected LinkHandler(LoopContext loop, LinkLimits limits, long id, BrokerClock clock) {
         this.loop = loop;
         this.link = new OutboundLink(loop, this, limits);
+        this.id = id;
+        this.throttle = new Throttle(this, clock);
+        this.start = Moment.now(clock);
     }
 
     /** The prefix of each log line about this connection. */
@@ -43,6 +55,26 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     /** The event loop that owns the connection. */
     public final LoopContext loop() {
         return loop;
+    }
+
+    /** The connection ID. */
+    public final long id() {
+        return id;
+    }
+
+    /** The negotiated TLS parameters; null without TLS. */
+    public final @Nullable TlsInfo tls() {
+        return tls;
+    }
+
+    /** Writes an info line about this connection. */
+    public final void logInfo(String text) {
+        log().info(label() + text);
+    }
+
+    /** Writes an error line about this connection. */
+    public final void logError(String text) {
+        log().error(label() + text);
     }
 
     @Override
@@ -66,6 +98,18 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         } finally {
             buffer.release();
         }
+    }
+
+    /** The rate limits of the connection. */
+    public final Throttle throttle() {
+        return throttle;
+    }
+
+    /** Counts messages of the peer, with {@code bytes} of headers and payload in total. */
+    public final void countReceived(int messages, long bytes) {
+        inMessages += messages;
+        inBytes += bytes;
+        loop.counters().received(messages, bytes);
     }
 
     /** Continues decoding after an asynchronous decision, such as authentication. */
@@ -96,6 +140,11 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
 
     // ---- writing ----
 
+    /** The outbound side of the connection. */
+    public final OutboundLink link() {
+        return link;
+    }
+
     /** Stages a control line for the peer. */
     public final void send(byte[] line) {
         link.staged().append(line);
@@ -118,7 +167,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     @Override
     public final void slowConsumer(CloseReason reason, String detail) {
         if (!isClosing()) {
-            log().info(label() + "Slow Consumer Detected: " + detail);
+            logInfo("Slow Consumer Detected: " + detail);
             abort(reason);
         }
     }
@@ -180,6 +229,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
             return false;
         }
         closeReason = reason;
+        throttle.close();
         onClose(reason);
         return true;
     }

@@ -20,15 +20,6 @@ public record TlsInfo(
         List<X509Certificate> peerCertificates,
         Supplier<List<X509Certificate>> verifiedChain,
         boolean first) {
-    /** Creates the parameters for a handshake whose verified chain is not needed. */
-    public TlsInfo(String version, String cipherSuite, List<X509Certificate> peerCertificates, boolean first) {
-        this(
-                version,
-                cipherSuite,
-                peerCertificates,
-                () -> peerCertificates.stream().limit(1).toList(),
-                first);
-    }
 
     /** The details for an auth callout. */
     public TlsDetails details() {

@@ -36,22 +36,6 @@ public record SenderInfo(
     /** The type of a leaf node, which is empty. */
     public static final String LEAF_NODE = "";
 
-    /** Describes a peer that does not use MQTT. */
-    public SenderInfo(
-            Instant start,
-            String host,
-            long id,
-            String type,
-            String account,
-            @Nullable String user,
-            @Nullable String name,
-            @Nullable String language,
-            @Nullable String version,
-            long roundTripNanos,
-            @Nullable SignedUser signed) {
-        this(start, host, id, type, account, user, name, language, version, roundTripNanos, signed, null);
-    }
-
     /** Returns a copy with the given round-trip time. */
     public SenderInfo withRoundTrip(long nanos) {
         return new SenderInfo(start, host, id, type, account, user, name, language, version, nanos, signed, mqttClient);

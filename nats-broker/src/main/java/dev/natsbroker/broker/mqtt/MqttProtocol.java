@@ -68,7 +68,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     }
 
     @Override
-    public Inbound.Reader newReader() {
+    public Inbound.Reader reader() {
         return reader;
     }
 

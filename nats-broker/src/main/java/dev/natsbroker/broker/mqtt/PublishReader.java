@@ -170,7 +170,7 @@ final class PublishReader {
     /** Adds the messages of a read to the counters in one step. */
     void flushCounts() {
         if (messages > 0) {
-            device.connection().countPublished(messages, payloadBytes);
+            device.connection().countReceived(messages, payloadBytes);
             device.loop().count(MqttCounters.Event.RECEIVED_QOS0, messages - storedMessages);
             messages = 0;
             storedMessages = 0;

@@ -9,12 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** The listener for NATS or MQTT clients. */
 public final class ClientListener implements AutoCloseable {
     private final SocketListener sockets;
-    private final Acceptor acceptor;
-
-    private ClientListener(SocketListener sockets, Acceptor acceptor) {
-        this.sockets = sockets;
-        this.acceptor = acceptor;
-    }
+    private final Network network;
+    private final ClientFactory clients;
+    private final ChannelInterceptor interceptor;
+    private final boolean proxied;
+    private volatile @Nullable TlsSetup tls;
 
     /**
      * Binds {@code port} on {@code host}, or a random free port for 0; clients are served once {@link #accept()} is called.
@@ -24,7 +23,7 @@ public final class ClientListener implements AutoCloseable {
      * @param interceptor is called for each connection
      * @throws BindFailedException if the address cannot be listened on
      */
-    public static ClientListener bind(
+    public ClientListener(
             String host,
             int port,
             Network network,
@@ -32,58 +31,39 @@ public final class ClientListener implements AutoCloseable {
             @Nullable TlsSetup tls,
             boolean proxied,
             ChannelInterceptor interceptor) {
-        Acceptor acceptor = new Acceptor(network, clients, interceptor, proxied, tls);
+        this.network = network;
+        this.clients = clients;
+        this.interceptor = interceptor;
+        this.proxied = proxied;
+        this.tls = tls;
         try {
-            return new ClientListener(SocketListener.bind(host, port, network, acceptor), acceptor);
+            this.sockets = SocketListener.bind(host, port, network, this::serve);
         } catch (RuntimeException e) {
             throw BindFailedException.of(host, port, e);
         }
     }
 
-    /** Creates a client connection for each socket. */
-    private static final class Acceptor implements SocketListener.Acceptor {
-        private final Network network;
-        private final ClientFactory clients;
-        private final ChannelInterceptor interceptor;
-        private final boolean proxied;
-        private volatile @Nullable TlsSetup tls;
-
-        Acceptor(
-                Network network,
-                ClientFactory clients,
-                ChannelInterceptor interceptor,
-                boolean proxied,
-                @Nullable TlsSetup tls) {
-            this.network = network;
-            this.clients = clients;
-            this.interceptor = interceptor;
-            this.proxied = proxied;
-            this.tls = tls;
+    private void serve(Channel channel, LoopContext loop) {
+        ClientConnection client = clients.newConnection(loop, (InetSocketAddress) channel.remoteAddress(), null);
+        TlsSetup setup = tls;
+        channel.pipeline().addFirst("nats", client);
+        if (setup == null) {
+            network.shareReadBuffer(channel);
+            open(channel, client, null, loop);
+        } else {
+            open(channel, client, TlsGate.before(channel, setup, client, loop.timers()), loop);
         }
+    }
 
-        @Override
-        public void accept(Channel channel, LoopContext loop) {
-            ClientConnection client = clients.newConnection(loop, (InetSocketAddress) channel.remoteAddress(), null);
-            TlsSetup setup = tls;
-            channel.pipeline().addFirst("nats", client);
-            if (setup == null) {
-                network.shareReadBuffer(channel);
-                open(channel, client, null, loop);
-            } else {
-                open(channel, client, TlsGate.before(channel, setup, client, loop.timers()), loop);
-            }
-        }
-
-        private void open(Channel channel, ClientConnection client, @Nullable TlsGate gate, LoopContext loop) {
-            ProxyGate proxyGate = proxied ? ProxyGate.before(channel, client, gate, loop.timers()) : null;
-            interceptor.accepted(channel, client);
-            if (proxyGate != null) {
-                proxyGate.open(channel);
-            } else if (gate != null) {
-                gate.open();
-            } else {
-                client.open();
-            }
+    private void open(Channel channel, ClientConnection client, @Nullable TlsGate gate, LoopContext loop) {
+        ProxyGate proxyGate = proxied ? ProxyGate.before(channel, client, gate, loop.timers()) : null;
+        interceptor.accepted(channel, client);
+        if (proxyGate != null) {
+            proxyGate.open(channel);
+        } else if (gate != null) {
+            gate.open();
+        } else {
+            client.open();
         }
     }
 
@@ -92,14 +72,14 @@ public final class ClientListener implements AutoCloseable {
         return sockets.address();
     }
 
-    /** Starts accepting clients. Connections made since {@link #bind} wait in the accept backlog until then. */
+    /** Starts accepting clients. Until then, connections wait in the accept backlog. */
     public void accept() {
         sockets.accept();
     }
 
     /** Sets the TLS of new connections; null for plain text. */
     public void useTls(@Nullable TlsSetup tls) {
-        acceptor.tls = tls;
+        this.tls = tls;
     }
 
     /** Stops listening; existing connections stay open. */

@@ -67,7 +67,12 @@ public final class TlsDialer {
         List<X509Certificate> certificates = TlsGate.peerCertificates(session);
         String problem = check.problemOf(certificates);
         if (problem == null) {
-            peer.tlsEstablished(new TlsInfo(session.getProtocol(), session.getCipherSuite(), certificates, isFirst));
+            peer.tlsEstablished(new TlsInfo(
+                    session.getProtocol(),
+                    session.getCipherSuite(),
+                    certificates,
+                    () -> certificates.stream().limit(1).toList(),
+                    isFirst));
         } else {
             peer.tlsFailed(problem, false);
         }

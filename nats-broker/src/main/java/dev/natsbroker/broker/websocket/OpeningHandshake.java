@@ -43,15 +43,15 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
             "HTTP/1.0 400 Bad Request\r\n\r\nThis port requires TLS: use wss:// or https://\n";
     private static final String BROWSER = "Mozilla/";
 
-    private final WebSocketAcceptor acceptor;
+    private final WebSocketListener listener;
     private final LoopContext loop;
     private @Nullable ChannelHandlerContext context;
     private Timers.@Nullable Timer timeout;
     private @Nullable TlsInfo tls;
     private boolean answered;
 
-    OpeningHandshake(WebSocketAcceptor acceptor, LoopContext loop) {
-        this.acceptor = acceptor;
+    OpeningHandshake(WebSocketListener listener, LoopContext loop) {
+        this.listener = listener;
         this.loop = loop;
     }
 
@@ -62,7 +62,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
 
     /** Starts the handshake timeout. */
     void begin() {
-        long nanos = acceptor.options().handshakeTimeout().toNanos();
+        long nanos = listener.options().handshakeTimeout().toNanos();
         if (nanos > 0) {
             timeout = loop.timers().after(nanos, this::close);
         }
@@ -93,7 +93,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void answer(ChannelHandlerContext channel, FullHttpRequest request) {
-        ConsoleRequests console = acceptor.console();
+        ConsoleRequests console = listener.console();
         HttpReply reply =
                 console == null || request.decoderResult().isFailure() ? null : console.replyTo(request, tls != null);
         if (reply == null) {
@@ -104,17 +104,17 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void upgrade(ChannelHandlerContext channel, FullHttpRequest request) {
-        RequestCheck.Rejection rejection = acceptor.rejectionOf(request, tls != null);
+        RequestCheck.Rejection rejection = listener.rejectionOf(request, tls != null);
         if (rejection != null) {
             fail(channel, rejection.reason());
             reject(channel, rejection);
             return;
         }
         Compression compression =
-                acceptor.options().compression() ? Compression.of(request.headers(), acceptor.inflatedMax()) : null;
+                listener.options().compression() ? Compression.of(request.headers(), listener.inflatedMax()) : null;
         boolean masked = !"true".equals(request.headers().get(NO_MASKING));
         WebRequest said =
-                RequestDetails.of(request.headers(), acceptor.options().cookies(), tls, acceptor.console() != null);
+                RequestDetails.of(request.headers(), listener.options().cookies(), tls, listener.console() != null);
         UpgradeTarget target = UpgradeTarget.of(request.uri());
         boolean browser = request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
         // The request may offer several protocols, and Netty's handshaker takes no list.
@@ -139,13 +139,13 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         return WebSocketDecoderConfig.newBuilder()
                 .expectMaskedFrames(masked)
                 .allowExtensions(compressed)
-                .maxFramePayloadLength(acceptor.frameMax())
+                .maxFramePayloadLength(listener.frameMax())
                 .closeOnProtocolViolation(false)
                 .build();
     }
 
     private HttpHeaders headers(boolean masked, @Nullable Compression compression, UpgradeTarget target) {
-        WebSocketOptions options = acceptor.options();
+        WebSocketOptions options = listener.options();
         HttpHeaders headers = new DefaultHttpHeaders();
         if (compression != null) {
             headers.set(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS, Compression.AGREED);
@@ -175,9 +175,9 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
             compression.addBefore(channel);
         }
         switch (target) {
-            case CLIENT -> acceptor.serveClient(socket, loop, said, browser);
-            case MQTT -> acceptor.serveMqtt(socket, loop, said, browser);
-            case LEAF_NODE -> acceptor.serveLeafNode(socket, loop, tls);
+            case CLIENT -> listener.serveClient(socket, loop, said, browser);
+            case MQTT -> listener.serveMqtt(socket, loop, said, browser);
+            case LEAF_NODE -> listener.serveLeafNode(socket, loop, tls);
         }
         socket.config().setAutoRead(true);
     }
@@ -196,7 +196,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void fail(ChannelHandlerContext channel, String reason) {
-        acceptor.log().error(address(channel) + " - websocket handshake error: " + reason);
+        listener.log().error(address(channel) + " - websocket handshake error: " + reason);
     }
 
     private static String address(ChannelHandlerContext channel) {
@@ -271,7 +271,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     public void tlsFailed(String problem, boolean probe) {
         ChannelHandlerContext added = context;
         if (added != null && added.channel().isActive()) {
-            acceptor.log().error("websocket: TLS handshake error from " + address(added) + ": " + problem);
+            listener.log().error("websocket: TLS handshake error from " + address(added) + ": " + problem);
         }
         loop.execute(this::close); // deferred, because TLS may be about to send the alert that reports the cause to the
         // client

@@ -74,7 +74,8 @@ final class LeafEvents {
                 null,
                 said.text("version"),
                 0,
-                signed);
+                signed,
+                null);
     }
 
     private PeerFigures figures(PeerHandshake said) {

@@ -59,7 +59,8 @@ record ConnzRow(ClientSnapshot client, @Nullable Instant stop, String reason) {
                 peer.subscriptions().stream()
                         .map(each -> new SubscriptionSnapshot(
                                 each.account(), each.subject(), each.queue(), "", 0, 0, peer.id()))
-                        .toList());
+                        .toList(),
+                null);
     }
 
     private static ClientSnapshot.Traffic trafficOf(PeerFigures peer) {

@@ -56,7 +56,7 @@ final class MqttPort implements Part.Running {
         MqttOptions options = server.options().mqtt();
         int port = Math.max(0, options.port());
         try {
-            return ClientListener.bind(
+            return new ClientListener(
                     options.host(),
                     port,
                     server.network(),

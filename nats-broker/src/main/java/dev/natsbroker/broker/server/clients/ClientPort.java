@@ -18,7 +18,7 @@ public record ClientPort(ClientListener listener) implements Service {
         if (tls != null) {
             server.log().info("TLS provider for client connections: " + tls.provider());
         }
-        return new ClientPort(ClientListener.bind(
+        return new ClientPort(new ClientListener(
                 listen.host(),
                 Math.max(0, listen.port()),
                 server.network(),

@@ -17,7 +17,7 @@ public record WebSocketPort(WebSocketListener listener) implements Service {
     public static WebSocketPort open(ServerContext server, @Nullable TlsSetup tls) {
         WebSocketOptions options = server.options().webSocket();
         ServerLog log = server.log();
-        WebSocketListener listener = WebSocketListener.bind(
+        WebSocketListener listener = new WebSocketListener(
                 options,
                 server.network(),
                 server.view().clients(),

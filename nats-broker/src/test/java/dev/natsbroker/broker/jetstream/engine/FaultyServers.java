@@ -31,7 +31,7 @@ public interface FaultyServers {
     /** The sender of a request that needs permissions; null for any other. */
     static @Nullable MessageSender senderOf(String account, String body) {
         return body.contains(Extensions.DEAD_LETTER) || body.contains("unverified")
-                ? () -> new SenderInfo(Instant.EPOCH, "", 1, "nats", account, null, null, null, null, 0, null)
+                ? () -> new SenderInfo(Instant.EPOCH, "", 1, "nats", account, null, null, null, null, 0, null, null)
                 : null;
     }
 
