@@ -5,8 +5,9 @@ import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionRange;
 import dev.natsbroker.broker.config.option.OptionType;
 import dev.natsbroker.broker.config.option.OptionValues;
-import dev.natsbroker.broker.config.value.BasePath;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** The options for the monitoring endpoints and for the files of the server process. */
@@ -33,7 +34,7 @@ public final class MonitorKeys {
     }
 
     public static final Option<String> BASE_PATH = TOP.option(
-                    OptionType.STRING.inFile(entry -> BasePath.normalize(entry.string())), "/", "http_base_path")
+                    OptionType.STRING.inFile(entry -> basePath(entry.string())), "/", "http_base_path")
             .fixed("HTTPBasePath")
             .doc("path prefix of the monitoring endpoints");
     public static final Option<@Nullable Path> PID_FILE = TOP.optional(OptionType.PATH, "pid_file", "pidfile")
@@ -62,5 +63,18 @@ public final class MonitorKeys {
     private static String host(OptionValues values) {
         String own = values.get(HOST);
         return own == null ? values.get(ServerKeys.HOST) : own;
+    }
+
+    /** Returns the path with one leading slash, no trailing slash, and no empty, {@code .} or {@code ..} segments. */
+    private static String basePath(String path) {
+        Deque<String> parts = new ArrayDeque<>();
+        for (String part : path.split("/", -1)) {
+            if (part.equals("..")) {
+                parts.pollLast();
+            } else if (!part.isEmpty() && !part.equals(".")) {
+                parts.addLast(part);
+            }
+        }
+        return "/" + String.join("/", parts);
     }
 }

@@ -3,7 +3,9 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.HostAndPortText;
+import dev.natsbroker.broker.config.value.NkeyText;
 import dev.natsbroker.broker.config.value.SubjectSyntax;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,21 +30,21 @@ final class OptionsCheck {
         unsupported();
         limits();
         logins();
-        new LoginCheck(options).requireValid();
+        leafNodeAccounts();
         options.allUsers().forEach(this::permissions);
         new SharingCheck(options.accounts()).requireValid();
-        requireNoAuthUser(options, options.authorization().noAuthUser());
+        requireNoAuthUser(options.authorization().noAuthUser());
         systemAccount();
         verifiedSender();
         jetStream();
-        new DomainCheck(options).requireValid();
+        options.jetStream().defaultDomains().forEach(this::defaultDomain);
         tls(options.tls());
         monitoring();
         clientAdvertise();
         gateway();
-        new WebSocketCheck(options).requireValid();
+        webSocket();
         tls(options.webSocket().tls());
-        new MqttCheck(options).requireValid();
+        mqtt();
         tls(options.mqtt().tls());
         new ConsoleCheck(options).requireValid();
         tls(options.console().tls());
@@ -68,37 +70,6 @@ final class OptionsCheck {
             throw new ConfigException(
                     "verify_cert_and_check_known_urls not supported in this context: use it for cluster or gateway");
         }
-    }
-
-    /** Warnings about settings that are valid but should be changed. */
-    List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
-        if (options.limits().maxPayloadBytes() > HIGH_PAYLOAD) {
-            warnings.add("Maximum payloads over 8.00 MB are generally discouraged and could lead to poor performance");
-        }
-        if (hasPlainPassword()) {
-            warnings.add("Plaintext passwords detected, use nkeys or bcrypt");
-        }
-        warnings.addAll(new LoginCheck(options).warnings());
-        warnings.addAll(new DomainCheck(options).warnings());
-        if (options.jetStream().enabled() && options.jetStream().storeDirectory() == null) {
-            warnings.add("Temporary storage directory used, data could be lost on system reboot");
-        }
-        warnings.addAll(IgnoredOptions.warningsOf(options));
-        return warnings;
-    }
-
-    private boolean hasPlainPassword() {
-        String single = options.authorization().password();
-        TlsOptions tls = options.tls();
-        boolean byCertificate = tls != null && tls.verifyAndMap();
-        return single != null && !BCRYPT.matcher(single).matches()
-                || options.allUsers()
-                        .filter(user -> user.nkey() == null)
-                        .map(UserOptions::password)
-                        .anyMatch(password -> password == null
-                                ? !byCertificate
-                                : !BCRYPT.matcher(password).matches());
     }
 
     /** Options that the engine does not support are rejected, never ignored. */
@@ -142,6 +113,24 @@ final class OptionsCheck {
         });
     }
 
+    /** The accounts of leaf nodes must exist. In operator mode they may be resolved later. */
+    private void leafNodeAccounts() {
+        if (!options.authorization().operator().isEnabled()) {
+            requireAccount(options.leafNodes().account());
+            options.leafNodes().users().forEach(user -> requireAccount(user.account()));
+        }
+    }
+
+    private void requireAccount(@Nullable String name) {
+        if (name != null
+                && !name.equals(BrokerOptions.GLOBAL_ACCOUNT)
+                && !name.equals(options.effectiveSystemAccount())
+                && !options.accounts().containsKey(name)) {
+            throw new ConfigException(
+                    "cannot find local account " + GoFormat.quote(name) + " specified in leafnode authorization");
+        }
+    }
+
     private void permissions(UserOptions user) {
         PermissionOptions permissions = user.permissions();
         if (permissions == null) {
@@ -169,7 +158,7 @@ final class OptionsCheck {
     }
 
     /** Fails unless {@code name} is the name of a user, or null. */
-    static void requireNoAuthUser(BrokerOptions options, @Nullable String name) {
+    private void requireNoAuthUser(@Nullable String name) {
         if (name == null) {
             return;
         }
@@ -198,6 +187,32 @@ final class OptionsCheck {
         AccountOptions account = name == null ? null : options.accounts().get(name);
         if (options.jetStream().enabled() && account != null && account.jetStream() != null) {
             throw new ConfigException("Not allowed to enable JetStream on the system account");
+        }
+    }
+
+    private void defaultDomain(String account, String domain) {
+        String name = GoFormat.quote(account);
+        if (account.equals(options.effectiveSystemAccount())) {
+            throw new ConfigException("system account " + name + " can not be in default_js_domain");
+        }
+        if (!domain.isEmpty() && JetStreamOptions.problemOfDomain(domain) != null) {
+            throw new ConfigException("default_js_domain contains account " + name + " with invalid domain name "
+                    + GoFormat.quote(domain));
+        }
+        if (options.authorization().operator().isEnabled()) {
+            if (!NkeyText.isPublic(account, NkeyText.ACCOUNT)) {
+                throw new ConfigException("default_js_domain contains account name " + name
+                        + ", which is not a valid public account nkey");
+            }
+            return;
+        }
+        AccountOptions configured = options.accounts().get(account);
+        if (configured == null && !account.equals(BrokerOptions.GLOBAL_ACCOUNT)) {
+            throw new ConfigException(
+                    "in non operator mode, `default_js_domain` references non existing account " + name);
+        }
+        if (configured != null && configured.jetStream() != null && !domain.isEmpty()) {
+            throw new ConfigException("default_js_domain contains account name " + name + " with enabled JetStream");
         }
     }
 
@@ -280,6 +295,189 @@ final class OptionsCheck {
             return null;
         } catch (NumberFormatException e) {
             return "port " + GoFormat.quote(HostAndPortText.shown(parts.port().strip())) + " is not a number";
+        }
+    }
+
+    /** Without a port, the other options are not validated. */
+    private void webSocket() {
+        WebSocketOptions web = options.webSocket();
+        if (!web.enabled()) {
+            return;
+        }
+        if (web.tls() == null && !web.noTls()) {
+            throw new ConfigException("websocket requires TLS configuration");
+        }
+        web.allowedOrigins().forEach(OptionsCheck::requireOrigin);
+        loginOfPort("websocket", web.authorization());
+        String cookie = web.cookies().jwt();
+        if (cookie != null && !options.authorization().operator().isEnabled()) {
+            throw new ConfigException(
+                    "trusted operators or trusted keys configuration is required for JWT authentication"
+                            + " via cookie \"" + cookie + "\"");
+        }
+        String advertise = web.advertise();
+        String problem = advertise == null ? null : problemOfAddress(advertise);
+        if (problem != null) {
+            throw new ConfigException("Unable to get websocket connect URLs: " + problem);
+        }
+    }
+
+    private static void requireOrigin(String origin) {
+        String scheme;
+        try {
+            scheme = WebOrigin.parse(origin).scheme();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("unable to parse allowed origin: parse \"" + origin + "\": " + e.getMessage());
+        }
+        if (!scheme.equals("http") && !scheme.equals("https")) {
+            throw new ConfigException(
+                    "unable to parse allowed origin \"" + origin + "\": its scheme has to be http or https");
+        }
+    }
+
+    /** Without a port, the other options are not validated. */
+    private void mqtt() {
+        MqttOptions mqtt = options.mqtt();
+        if (!mqtt.enabled()) {
+            return;
+        }
+        if (options.identity().serverName() == null
+                && (options.cluster().enabled() || options.gateway().enabled())) {
+            throw new ConfigException("mqtt requires server name to be explicitly set");
+        }
+        loginOfPort("mqtt", mqtt.authorization());
+
+        if (!options.jetStream().enabled() && !options.hasOtherServers()) {
+            throw new ConfigException("mqtt requires JetStream to be enabled if running in standalone mode");
+        }
+        String domain = mqtt.jsDomain();
+        if (domain != null && JetStreamOptions.problemOfDomain(domain) != null) {
+            throw new ConfigException("mqtt js_domain " + GoFormat.quote(domain)
+                    + " is not a domain name: use one without blanks, dots and wildcards");
+        }
+    }
+
+    /** A single user or token of a port excludes the server's users, and operator mode excludes all other credentials. */
+    private void loginOfPort(String port, AuthorizationOptions login) {
+        requireNoAuthUser(login.noAuthUser());
+        if (login.user() == null && login.token() == null) {
+            return;
+        }
+        if (options.allUsers().findAny().isPresent()) {
+            String what = login.user() == null ? "token" : "username";
+            throw new ConfigException(
+                    port + " authentication " + what + " not compatible with presence of users/nkeys");
+        }
+        if (options.authorization().operator().isEnabled()) {
+            throw new ConfigException("operators do not allow " + port + " authorization to be configured directly");
+        }
+    }
+
+    // ---- warnings ----
+
+    /** Warnings about settings that are valid but should be changed. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (options.limits().maxPayloadBytes() > HIGH_PAYLOAD) {
+            warnings.add("Maximum payloads over 8.00 MB are generally discouraged and could lead to poor performance");
+        }
+        if (hasPlainPassword()) {
+            warnings.add("Plaintext passwords detected, use nkeys or bcrypt");
+        }
+        warnOfLogins(warnings);
+        warnOfDomains(warnings);
+        if (options.jetStream().enabled() && options.jetStream().storeDirectory() == null) {
+            warnings.add("Temporary storage directory used, data could be lost on system reboot");
+        }
+        warnOfIgnored(warnings);
+        return warnings;
+    }
+
+    private boolean hasPlainPassword() {
+        String single = options.authorization().password();
+        TlsOptions tls = options.tls();
+        boolean byCertificate = tls != null && tls.verifyAndMap();
+        return single != null && !BCRYPT.matcher(single).matches()
+                || options.allUsers()
+                        .filter(user -> user.nkey() == null)
+                        .map(UserOptions::password)
+                        .anyMatch(password -> password == null
+                                ? !byCertificate
+                                : !BCRYPT.matcher(password).matches());
+    }
+
+    private void warnOfLogins(List<String> warnings) {
+        AuthorizationOptions server = options.authorization();
+        LeafNodeOptions leafs = options.leafNodes();
+        AuthorizationOptions web = options.webSocket().authorization();
+        boolean hasLogins = namesAnybody(server);
+        if (server.required() && !hasLogins) {
+            warnings.add(ofEmptyBlock("authorization", false));
+        }
+        if (web.required() && web.user() == null && web.token() == null) {
+            warnings.add(ofEmptyBlock("websocket authorization", hasLogins));
+        }
+        AuthorizationOptions mqtt = options.mqtt().authorization();
+        if (mqtt.required() && mqtt.user() == null && mqtt.token() == null) {
+            warnings.add(ofEmptyBlock("mqtt authorization", hasLogins));
+        }
+        if (leafs.authRequired() && leafs.users().isEmpty()) {
+            warnings.add(ofEmptyBlock("leafnodes authorization", hasLogins));
+        }
+        if (leafs.account() != null && (hasLogins || !leafs.users().isEmpty())) {
+            warnings.add("leafnodes authorization account " + GoFormat.quote(leafs.account())
+                    + " has no effect: leaf nodes authenticate as users, and get the account of their user");
+        }
+    }
+
+    private boolean namesAnybody(AuthorizationOptions rules) {
+        return rules.user() != null
+                || rules.token() != null
+                || rules.callout() != null
+                || rules.operator().isEnabled()
+                || options.allUsers().findAny().isPresent();
+    }
+
+    private static String ofEmptyBlock(String block, boolean serverHasLogins) {
+        return block + " names no user and no token, so "
+                + (serverHasLogins
+                        ? "any user of the server can authenticate there, but its no_auth_user does not apply: add one, or remove the block"
+                        : "all connections are rejected: add one, or remove the block to disable authentication");
+    }
+
+    private void warnOfDomains(List<String> warnings) {
+        options.jetStream().defaultDomains().forEach((account, domain) -> {
+            if (!domain.isEmpty() && options.jetStreamOf(account) != null) {
+                warnings.add("default_js_domain " + GoFormat.quote(domain) + " does not apply to account "
+                        + GoFormat.quote(account) + ", which has JetStream on this server");
+            }
+        });
+        if (options.jetStream().extensionHint() == ExtensionHint.WILL_EXTEND
+                && !options.leafNodes().remotes().isEmpty()
+                && !options.extendsJetStream()) {
+            warnings.add("extension_hint will_extend has no effect: it needs a leaf node remote for the system account"
+                    + " that does not deny $NRG.>, and no empty default_js_domain");
+        }
+        if (options.extendsJetStream()
+                && options.jetStream().enabled()
+                && options.identity().serverName() == null) {
+            warnings.add("This server cannot extend the JetStream cluster of its hub without a name: set server_name");
+        }
+    }
+
+    /** Options that are accepted, but have no effect beyond appearing in monitoring. */
+    private void warnOfIgnored(List<String> warnings) {
+        if (options.limits().disableMatchCache()) {
+            warnings.add("\"disable_sublist_cache\" has no effect: each connection keeps its recent matches");
+        }
+        if (options.log().traceVerbose()) {
+            warnings.add("\"trace_verbose\" has no effect beyond \"trace\": messages within the server are not traced");
+        }
+        if (options.jetStream().limits().maxHaAssets() > 0) {
+            warnings.add("\"max_ha_assets\" has no effect: streams share a few groups");
+        }
+        if (options.cluster().writeTimeout() == WriteTimeoutPolicy.CLOSE) {
+            warnings.add("\"write_timeout\" of the cluster has no effect: " + UnsupportedParts.ONE_WRITE_POLICY);
         }
     }
 }

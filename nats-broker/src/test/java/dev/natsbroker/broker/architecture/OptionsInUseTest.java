@@ -37,7 +37,7 @@ class OptionsInUseTest {
 
     /** The components that no part of the engine reads directly. */
     private static final Set<String> EXCEPTIONS = Set.of(
-            // Named in a warning by IgnoredOptions.
+            // Named in a warning by OptionsCheck.
             "ClusterOptions.writeTimeout",
             "JetStreamLimitOptions.maxHaAssets",
             "LimitOptions.disableMatchCache",

@@ -17,15 +17,15 @@ final class Lexer {
     private static final int MAX_DEPTH = 500;
 
     private final Source source;
-    private final ConfigEvents events;
+    private final TreeBuilder tree;
     private final ValueLexer values;
     private int depth;
     private boolean ended;
 
-    Lexer(Source source, ConfigEvents events) {
+    Lexer(Source source, TreeBuilder tree) {
         this.source = source;
-        this.events = events;
-        values = new ValueLexer(source, events);
+        this.tree = tree;
+        values = new ValueLexer(source, tree);
     }
 
     /** Reads the whole file. */
@@ -173,7 +173,7 @@ final class Lexer {
             values.include();
             return;
         }
-        events.key(source.item());
+        tree.key(source.item());
         valueOfKey();
     }
 
@@ -187,7 +187,7 @@ final class Lexer {
             endOfFile();
             return;
         }
-        events.key(source.item());
+        tree.key(source.item());
         source.next();
         source.ignore();
         valueOfKey();
@@ -203,7 +203,7 @@ final class Lexer {
             source.ignore();
             value();
         } else if (c == Source.END) {
-            events.end(source.item());
+            tree.end(source.item());
             ended = true;
         } else {
             source.backup();
@@ -219,11 +219,11 @@ final class Lexer {
         }
         if (c == '[') {
             source.ignore();
-            events.arrayStart();
+            tree.arrayStart();
             array();
         } else if (c == '{') {
             source.ignore();
-            events.mapStart();
+            tree.mapStart();
             map();
         } else if (!values.simple(c)) {
             ended = true;
@@ -272,7 +272,7 @@ final class Lexer {
 
     private void endArray() {
         source.ignore();
-        events.arrayEnd(source.item());
+        tree.arrayEnd(source.item());
         depth--;
     }
 
@@ -326,7 +326,7 @@ final class Lexer {
 
     private void endMap() {
         source.ignore();
-        events.mapEnd(source.item());
+        tree.mapEnd(source.item());
         depth--;
     }
 
@@ -341,7 +341,7 @@ final class Lexer {
             values.include();
             return endMapValue();
         }
-        events.key(source.item());
+        tree.key(source.item());
         return mapValue();
     }
 
@@ -355,7 +355,7 @@ final class Lexer {
             source.next();
             c = source.peek();
         }
-        events.key(source.item());
+        tree.key(source.item());
         source.next();
         source.ignore();
     }
@@ -435,7 +435,7 @@ final class Lexer {
         } else if (c != '#') {
             return false;
         }
-        events.comment();
+        tree.comment();
         source.skipLine();
         return true;
     }
@@ -451,7 +451,7 @@ final class Lexer {
         if (source.length() > 0) {
             throw source.error("Unexpected EOF.");
         }
-        events.end(source.item());
+        tree.end(source.item());
         ended = true;
     }
 

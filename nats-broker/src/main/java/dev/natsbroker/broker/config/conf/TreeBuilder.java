@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are kept on a separate stack: as in nats-server, a map that ends right after a key takes the place of that key instead of its own.
  */
-final class TreeBuilder implements ConfigEvents {
+final class TreeBuilder {
     private static final int MAX_DEPTH = 500;
     private static final long MAX_VALUES = 1_000_000;
     private static final String BCRYPT_PREFIX = "2a$";
@@ -52,19 +52,16 @@ final class TreeBuilder implements ConfigEvents {
         return root;
     }
 
-    @Override
-    public void key(Item item) {
+    void key(Item item) {
         keys.push(item);
         lastKey = item.text();
     }
 
-    @Override
-    public void text(Item item) {
+    void text(Item item) {
         add(item.text(), item);
     }
 
-    @Override
-    public void bool(Item item) {
+    void bool(Item item) {
         add(
                 switch (item.text().toLowerCase(Locale.ROOT)) {
                     case "true", "yes", "on" -> Boolean.TRUE;
@@ -73,23 +70,19 @@ final class TreeBuilder implements ConfigEvents {
                 item);
     }
 
-    @Override
-    public void integer(Item item) {
+    void integer(Item item) {
         add(Numbers.integer(item.text()), item);
     }
 
-    @Override
-    public void decimal(Item item) {
+    void decimal(Item item) {
         add(Numbers.decimal(item.text()), item);
     }
 
-    @Override
-    public void date(Item item) {
+    void date(Item item) {
         add(Numbers.date(item.text()), item);
     }
 
-    @Override
-    public void variable(Item item) {
+    void variable(Item item) {
         String name = item.text();
         if (name.startsWith(BCRYPT_PREFIX)) {
             add("$" + name, item);
@@ -117,8 +110,7 @@ final class TreeBuilder implements ConfigEvents {
         }
     }
 
-    @Override
-    public void include(Item item) {
+    void include(Item item) {
         lastKey = null;
         try {
             Map<String, ConfigValue> included = references.include(item.text());
@@ -132,37 +124,32 @@ final class TreeBuilder implements ConfigEvents {
         }
     }
 
-    @Override
-    public void arrayStart() {
+    void arrayStart() {
         lastKey = null;
         containers.push(new ArrayList<ConfigValue>());
     }
 
-    @Override
-    public void arrayEnd(Item item) {
+    void arrayEnd(Item item) {
         List<?> array = (List<?>) containers.pop();
         add(ConfigValue.container(Collections.unmodifiableList(array), array, position(item)));
     }
 
-    @Override
-    public void mapStart() {
+    void mapStart() {
         lastKey = null;
         containers.push(new LinkedHashMap<String, ConfigValue>());
     }
 
-    @Override
-    public void mapEnd(Item item) {
+    void mapEnd(Item item) {
         Map<?, ?> map = (Map<?, ?>) containers.pop();
         add(ConfigValue.container(Collections.unmodifiableMap(map), map.values(), position(item)));
     }
 
-    @Override
-    public void comment() {
+    void comment() {
         lastKey = null;
     }
 
-    @Override
-    public void end(Item item) {
+    /** The input ended at a valid position. */
+    void end(Item item) {
         // A stray closing brace at the end is left over from JSON and is harmless.
         if (lastKey != null && !lastKey.equals("}")) {
             throw new ConfigException("config is invalid (" + file + ":" + item.line() + ":" + item.column() + ")");

@@ -15,11 +15,11 @@ final class ValueLexer {
     private static final String DATE_AFTER_YEAR = "00-00T00:00:00Z";
 
     private final Source source;
-    private final ConfigEvents events;
+    private final TreeBuilder tree;
 
-    ValueLexer(Source source, ConfigEvents events) {
+    ValueLexer(Source source, TreeBuilder tree) {
         this.source = source;
-        this.events = events;
+        this.tree = tree;
     }
 
     /**
@@ -86,7 +86,7 @@ final class ValueLexer {
     private boolean endQuoted() {
         source.backup();
         source.requirePlainEnd();
-        events.text(source.item());
+        tree.text(source.item());
         source.next();
         source.ignore();
         return true;
@@ -97,7 +97,7 @@ final class ValueLexer {
         if (source.length() > 0) {
             throw source.error("Unexpected EOF.");
         }
-        events.end(source.item());
+        tree.end(source.item());
         return false;
     }
 
@@ -116,7 +116,7 @@ final class ValueLexer {
             } else if (c == '\'') {
                 source.backup();
                 source.requirePlain();
-                events.text(source.item());
+                tree.text(source.item());
                 source.next();
                 source.ignore();
                 return;
@@ -130,14 +130,14 @@ final class ValueLexer {
 
     private void finishWord() {
         if (source.hasEscapes()) {
-            events.text(source.item());
+            tree.text(source.item());
         } else if (BOOLEANS.contains(source.current().toLowerCase(Locale.ROOT))) {
-            events.bool(source.item());
+            tree.bool(source.item());
         } else if (source.startsWith('$')) {
             source.dropFirst();
-            events.variable(source.item());
+            tree.variable(source.item());
         } else {
-            events.text(source.item());
+            tree.text(source.item());
         }
     }
 
@@ -200,7 +200,7 @@ final class ValueLexer {
         }
         source.backup();
         source.backup();
-        events.text(source.item());
+        tree.text(source.item());
         source.next();
         source.ignore();
         return true;
@@ -227,7 +227,7 @@ final class ValueLexer {
             }
             if (endsNumber(c)) {
                 source.backup();
-                events.integer(source.item());
+                tree.integer(source.item());
                 return;
             }
             if (!isDigit(c)) {
@@ -249,7 +249,7 @@ final class ValueLexer {
         }
         source.backup();
         if (endsNumber(c)) {
-            events.integer(source.item());
+            tree.integer(source.item());
         } else {
             word();
         }
@@ -267,7 +267,7 @@ final class ValueLexer {
                         "Expected '" + expected + "' in ISO8601 datetime, but found '" + shown(c) + "' instead.");
             }
         }
-        events.date(source.item());
+        tree.date(source.item());
     }
 
     private void negative() {
@@ -287,7 +287,7 @@ final class ValueLexer {
             size();
         } else {
             source.backup();
-            events.integer(source.item());
+            tree.integer(source.item());
         }
     }
 
@@ -305,10 +305,10 @@ final class ValueLexer {
                 c = source.next();
             }
             source.backup();
-            events.text(source.item());
+            tree.text(source.item());
         } else {
             source.backup();
-            events.decimal(source.item());
+            tree.decimal(source.item());
         }
     }
 
@@ -346,7 +346,7 @@ final class ValueLexer {
             c = source.next();
         }
         source.backup();
-        events.include(source.item());
+        tree.include(source.item());
         source.next();
         source.ignore();
     }
@@ -358,7 +358,7 @@ final class ValueLexer {
         }
         source.backup();
         source.requirePlain();
-        events.include(source.item());
+        tree.include(source.item());
         if (c == '\'') {
             source.next();
             source.ignore();

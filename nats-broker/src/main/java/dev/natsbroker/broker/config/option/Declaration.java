@@ -27,7 +27,14 @@ public final class Declaration<T extends @Nullable Object> implements Option<T> 
     private boolean hasKey = true;
     private boolean isIgnored;
     private @Nullable String property;
-    private ReloadRule reload;
+    private ReloadRule reload = ReloadRule.FIXED;
+
+    /** What the log or the error of a reload calls the option; null for its key. */
+    private @Nullable String label;
+
+    /** Derives what a reload compares; null for the option's value. */
+    private @Nullable Function<OptionValues, @Nullable Object> compared;
+
     private @Nullable String reloadText;
     private @Nullable String meaning;
     private @Nullable String defaultText;
@@ -39,7 +46,6 @@ public final class Declaration<T extends @Nullable Object> implements Option<T> 
         this.defaultValue = defaultValue;
         this.ifZero = defaultValue;
         this.property = block.propertyOf(names[0].replace('_', '-'));
-        this.reload = new ReloadRule(ReloadRule.Kind.FIXED, null, null);
     }
 
     public Declaration<T> range(OptionRange<T> accepted) {
@@ -87,37 +93,38 @@ public final class Declaration<T extends @Nullable Object> implements Option<T> 
 
     /** A reload applies a change, and logs the key with the new value. Without a rule, a reload rejects a change. */
     public Declaration<T> reloads() {
-        return reload(ReloadRule.Kind.LOGGED_WITH_VALUE, block.logName(name()), null);
+        return reload(ReloadRule.LOGGED_WITH_VALUE, block.logName(name()));
     }
 
     /** A reload applies a change, and logs this text. */
     public Declaration<T> reloads(String text) {
-        return reload(ReloadRule.Kind.LOGGED, text, null);
+        return reload(ReloadRule.LOGGED, text);
     }
 
     /** A reload accepts a change, and logs nothing for this option alone. */
     public Declaration<T> reloadsSilently() {
-        return reload(ReloadRule.Kind.SILENT, null, null);
+        return reload(ReloadRule.SILENT, null);
     }
 
     /** A reload rejects a change, and calls the option as nats-server does. */
     public Declaration<T> fixed(String label) {
-        return reload(ReloadRule.Kind.FIXED, label, null);
+        return reload(ReloadRule.FIXED, label);
     }
 
     /** A reload rejects a change of what {@code compared} derives from the values. */
     public Declaration<T> fixed(String label, Function<OptionValues, @Nullable Object> compared) {
-        return reload(ReloadRule.Kind.FIXED, label, compared);
+        this.compared = compared;
+        return fixed(label);
     }
 
     /** A reload rejects a change, and does not show the values. */
     public Declaration<T> fixedSecret(String label) {
-        return reload(ReloadRule.Kind.FIXED_SECRET, label, null);
+        return reload(ReloadRule.FIXED_SECRET, label);
     }
 
-    private Declaration<T> reload(
-            ReloadRule.Kind kind, @Nullable String label, @Nullable Function<OptionValues, @Nullable Object> compared) {
-        reload = new ReloadRule(kind, label, compared);
+    private Declaration<T> reload(ReloadRule rule, @Nullable String label) {
+        this.reload = rule;
+        this.label = label;
         return this;
     }
 
@@ -192,10 +199,9 @@ public final class Declaration<T extends @Nullable Object> implements Option<T> 
 
     /** Adds what a reload does if the option differs. */
     public void compare(OptionValues running, OptionValues wanted, OptionChanges changes) {
-        Function<OptionValues, @Nullable Object> compared = reload.compared();
         Object before = compared == null ? running.get(this) : compared.apply(running);
         Object after = compared == null ? wanted.get(this) : compared.apply(wanted);
-        changes.add(reload.kind(), Objects.requireNonNullElse(reload.label(), block.fieldName(name())), before, after);
+        changes.add(reload, Objects.requireNonNullElse(label, block.fieldName(name())), before, after);
     }
 
     /** The first of its names. */
@@ -232,6 +238,6 @@ public final class Declaration<T extends @Nullable Object> implements Option<T> 
     }
 
     public String reloadText() {
-        return Objects.requireNonNullElse(reloadText, reload.kind().rejects() ? "no" : "yes");
+        return Objects.requireNonNullElse(reloadText, reload.rejects() ? "no" : "yes");
     }
 }

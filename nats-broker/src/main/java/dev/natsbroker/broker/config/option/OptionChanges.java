@@ -14,13 +14,13 @@ public final class OptionChanges {
     private final Set<String> reloaded = new LinkedHashSet<>();
     private final Set<String> refused = new LinkedHashSet<>();
 
-    void add(ReloadRule.Kind kind, String label, @Nullable Object before, @Nullable Object after) {
-        if (kind == ReloadRule.Kind.SILENT || Objects.equals(before, after)) {
+    void add(ReloadRule kind, String label, @Nullable Object before, @Nullable Object after) {
+        if (kind == ReloadRule.SILENT || Objects.equals(before, after)) {
             return;
         }
         if (!kind.rejects()) {
-            reloaded.add(kind == ReloadRule.Kind.LOGGED ? label : label + " = " + text(after));
-        } else if (kind == ReloadRule.Kind.FIXED && isSingleValue(before) && isSingleValue(after)) {
+            reloaded.add(kind == ReloadRule.LOGGED ? label : label + " = " + text(after));
+        } else if (kind == ReloadRule.FIXED && isSingleValue(before) && isSingleValue(after)) {
             reject(label + ": old=" + text(before) + ", new=" + text(after));
         } else {
             reject(label + ": restart the server to change it");
@@ -29,7 +29,7 @@ public final class OptionChanges {
 
     /** Logs the text if the values differ. */
     public void log(String text, Object before, Object after) {
-        add(ReloadRule.Kind.LOGGED, text, before, after);
+        add(ReloadRule.LOGGED, text, before, after);
     }
 
     public void log(String text) {
