@@ -13,6 +13,7 @@ import io.nats.client.Connection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.springframework.beans.factory.BeanRegistrar;
 import org.springframework.beans.factory.BeanRegistry;
 import org.springframework.boot.context.properties.bind.BindResult;
@@ -26,6 +27,8 @@ import org.springframework.core.env.Environment;
  * {@code <name>ObjectStoreTemplate}, to be injected by qualifier. Injection by type alone yields the beans of the default connection.
  */
 final class NamedConnectionsRegistrar implements BeanRegistrar {
+    private static final String FACTORY = "NatsConnectionFactory";
+
     @Override
     public void register(BeanRegistry registry, Environment environment) {
         names(environment).forEach(name -> register(registry, name));
@@ -45,46 +48,38 @@ final class NamedConnectionsRegistrar implements BeanRegistrar {
                     "the options of the default connection belong directly under nats",
                     null);
         }
-        String factoryName = name + "NatsConnectionFactory";
         registry.registerBean(
-                factoryName,
+                name + FACTORY,
                 DefaultNatsConnectionFactory.class,
                 spec -> spec.fallback()
                         .supplier(
                                 beans -> beans.bean(ConnectionAssembly.class).factory(name, properties(beans, name))));
-        registry.registerBean(
+        registerLazily(
+                registry,
                 name + "NatsTemplate",
                 NatsTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> beans.bean(TemplateAssembly.class)
-                                .natsTemplate(factory(beans, factoryName), properties(beans, name))));
-        registry.registerBean(
+                beans ->
+                        beans.bean(TemplateAssembly.class).natsTemplate(factory(beans, name), properties(beans, name)));
+        registerLazily(
+                registry,
                 name + "JetStreamTemplate",
                 JetStreamTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> beans.bean(TemplateAssembly.class)
-                                .jetStreamTemplate(
-                                        factory(beans, factoryName),
-                                        beans.bean(NatsProperties.class).getJetstream())));
-        registry.registerBean(
+                beans -> beans.bean(TemplateAssembly.class)
+                        .jetStreamTemplate(
+                                factory(beans, name),
+                                beans.bean(NatsProperties.class).getJetstream()));
+        registerLazily(
+                registry,
                 name + "KeyValueTemplate",
                 KeyValueTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> new KeyValueTemplate(
-                                factory(beans, factoryName), beans.bean(PayloadConverters.class))));
-        registry.registerBean(
+                beans -> new KeyValueTemplate(factory(beans, name), beans.bean(PayloadConverters.class)));
+        registerLazily(
+                registry,
                 name + "ObjectStoreTemplate",
                 ObjectStoreTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> new ObjectStoreTemplate(factory(beans, factoryName))));
-        registry.registerBean(
-                name + "NatsConnection",
-                Connection.class,
-                spec -> spec.fallback().lazyInit().supplier(beans -> ConnectionProxy.of(factory(beans, factoryName))));
+                beans -> new ObjectStoreTemplate(factory(beans, name)));
+        registerLazily(
+                registry, name + "NatsConnection", Connection.class, beans -> ConnectionProxy.of(factory(beans, name)));
     }
 
     private static NatsConnectionProperties properties(BeanRegistry.SupplierContext beans, String name) {
@@ -92,7 +87,13 @@ final class NamedConnectionsRegistrar implements BeanRegistrar {
                 beans.bean(NatsProperties.class).getConnections().get(name));
     }
 
-    private static NatsConnectionFactory factory(BeanRegistry.SupplierContext beans, String factoryName) {
-        return beans.bean(factoryName, NatsConnectionFactory.class);
+    static NatsConnectionFactory factory(BeanRegistry.SupplierContext beans, String name) {
+        return beans.bean(name + FACTORY, NatsConnectionFactory.class);
+    }
+
+    /** Registers a bean that is created on demand, and that injection by type alone passes over. */
+    static <T> void registerLazily(
+            BeanRegistry registry, String name, Class<T> type, Function<BeanRegistry.SupplierContext, T> supplier) {
+        registry.registerBean(name, type, spec -> spec.fallback().lazyInit().supplier(supplier));
     }
 }

@@ -1,7 +1,9 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.client.NamedConnectionsRegistrar.factory;
+import static dev.natsbroker.autoconfigure.client.NamedConnectionsRegistrar.registerLazily;
+
 import dev.natsbroker.spring.core.JetStreamTemplate;
-import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.object.ObjectStoreTemplate;
@@ -27,51 +29,43 @@ final class NamedReactiveTemplatesRegistrar implements BeanRegistrar {
     }
 
     private static void register(BeanRegistry registry, String name) {
-        registry.registerBean(
+        registerLazily(
+                registry,
                 name + "ReactiveNatsTemplate",
                 ReactiveNatsTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> new ReactiveNatsTemplate(
-                                beans.bean(name + "NatsTemplate", NatsTemplate.class),
-                                factory(beans, name),
-                                beans.bean(PayloadConverters.class),
-                                ReactiveNatsTemplate.DEFAULT_BUFFER,
-                                replyThreads(beans))));
-        registry.registerBean(
+                beans -> new ReactiveNatsTemplate(
+                        beans.bean(name + "NatsTemplate", NatsTemplate.class),
+                        factory(beans, name),
+                        beans.bean(PayloadConverters.class),
+                        ReactiveNatsTemplate.DEFAULT_BUFFER,
+                        replyThreads(beans)));
+        registerLazily(
+                registry,
                 name + "ReactiveJetStreamTemplate",
                 ReactiveJetStreamTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> new ReactiveJetStreamTemplate(
-                                beans.bean(name + "JetStreamTemplate", JetStreamTemplate.class),
-                                factory(beans, name),
-                                beans.bean(PayloadConverters.class))));
-        registry.registerBean(
+                beans -> new ReactiveJetStreamTemplate(
+                        beans.bean(name + "JetStreamTemplate", JetStreamTemplate.class),
+                        factory(beans, name),
+                        beans.bean(PayloadConverters.class)));
+        registerLazily(
+                registry,
                 name + "ReactiveKeyValueTemplate",
                 ReactiveKeyValueTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> new ReactiveKeyValueTemplate(
-                                beans.bean(name + "KeyValueTemplate", KeyValueTemplate.class),
-                                ReactiveKeyValueTemplate.DEFAULT_BUFFER,
-                                replyThreads(beans))));
-        registry.registerBean(
+                beans -> new ReactiveKeyValueTemplate(
+                        beans.bean(name + "KeyValueTemplate", KeyValueTemplate.class),
+                        ReactiveKeyValueTemplate.DEFAULT_BUFFER,
+                        replyThreads(beans)));
+        registerLazily(
+                registry,
                 name + "ReactiveObjectStoreTemplate",
                 ReactiveObjectStoreTemplate.class,
-                spec -> spec.fallback()
-                        .lazyInit()
-                        .supplier(beans -> new ReactiveObjectStoreTemplate(
-                                beans.bean(name + "ObjectStoreTemplate", ObjectStoreTemplate.class),
-                                ReactiveObjectStoreTemplate.DEFAULT_BUFFER,
-                                replyThreads(beans))));
+                beans -> new ReactiveObjectStoreTemplate(
+                        beans.bean(name + "ObjectStoreTemplate", ObjectStoreTemplate.class),
+                        ReactiveObjectStoreTemplate.DEFAULT_BUFFER,
+                        replyThreads(beans)));
     }
 
     private static Executor replyThreads(BeanRegistry.SupplierContext beans) {
         return beans.bean(TemplateAssembly.class).replyThreads();
-    }
-
-    private static NatsConnectionFactory factory(BeanRegistry.SupplierContext beans, String name) {
-        return beans.bean(name + "NatsConnectionFactory", NatsConnectionFactory.class);
     }
 }

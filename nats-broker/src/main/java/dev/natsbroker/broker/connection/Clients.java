@@ -8,12 +8,14 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.protocol.ClientDecoder;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The open and recently closed client connections of a broker, and the state that they share. Thread-safe. */
@@ -114,7 +117,7 @@ public final class Clients {
         this.settings = newSettings;
         this.webSocketSettings = forWebSocket;
         refresh();
-        ExcessClients.turnAway(this);
+        turnAwayExcess();
     }
 
     /** Makes open connections reapply their settings after an account has changed. */
@@ -311,5 +314,39 @@ public final class Clients {
     /** The number of times that a publisher was stalled for a receiver. */
     public long stalledClients() {
         return stalledClients.get();
+    }
+
+    /** Closes the newest clients after a connection limit was lowered: the server's limit, or an account's limit in operator mode. */
+    private void turnAwayExcess() {
+        int serverMax = Math.max(0, settings().maxConnections());
+        if (openCount() > serverMax) {
+            closeBeyond(serverMax, open().stream(), ProtocolError.MAX_CONNECTIONS);
+        }
+        for (Account account : accounts().all()) {
+            int max = account.limits().maxConnections();
+            if (max >= 0 && account.connections() > max) {
+                closeBeyond(
+                        max,
+                        open().stream().filter(client -> isSignedUserOf(account, client.snapshot(false))),
+                        ProtocolError.MAX_ACCOUNT_CONNECTIONS);
+            }
+        }
+    }
+
+    private static void closeBeyond(int max, Stream<ClientConnection> counted, ProtocolError error) {
+        counted.sorted(Comparator.comparingLong(ClientConnection::id))
+                .skip(max)
+                .forEach(client -> client.loop().run(() -> turnAway(client, error)));
+    }
+
+    private static boolean isSignedUserOf(Account account, ClientSnapshot client) {
+        return client.signed() != null && client.account().equals(account.name());
+    }
+
+    private static void turnAway(ClientConnection client, ProtocolError error) {
+        if (!client.isClosing()) {
+            client.session().fail(error);
+            client.flush();
+        }
     }
 }

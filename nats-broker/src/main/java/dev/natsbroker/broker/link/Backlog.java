@@ -2,11 +2,13 @@ package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.Durations;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Monitors the pending bytes of one peer: publishers are stalled as they grow, and the connection is closed beyond {@code max_pending} or when
- * memory runs low. Owned by the link's event loop, except for {@link #hasSpace} and {@link #outOfMemory}.
+ * Monitors the pending bytes of one peer: publishers are stalled as they grow, and the connection is closed beyond {@code max_pending}, when
+ * they make no progress for {@code write_deadline}, or when memory runs low. Owned by the link's event loop, except for
+ * {@link #hasSpace} and {@link #outOfMemory}.
  */
 final class Backlog {
     /** A peer with more pending bytes than this stalls its publishers briefly, so that queues stay in the CPU cache. */
@@ -19,14 +21,14 @@ final class Backlog {
     private final LinkOwner owner;
     private final OutboundQueue queue;
     private final OutboundMemory memory;
-    private final WriteDeadline writeDeadline;
+    private boolean isDeadlineArmed;
+    private long sentBytesWhenArmed;
 
     Backlog(OutboundLink link, LinkOwner owner, OutboundQueue queue) {
         this.link = link;
         this.owner = owner;
         this.queue = queue;
         this.memory = link.loop().outboundMemory();
-        this.writeDeadline = new WriteDeadline(link, owner);
     }
 
     /** Whether a publisher may add more to {@code stagedBytes}; on the publisher's thread. */
@@ -63,11 +65,37 @@ final class Backlog {
         if (pending > link.limits().maxPending()) {
             cutOff(); // responses count too: a client may send PINGs without reading
         } else if (pending > 0) {
-            writeDeadline.arm();
+            armDeadline();
             if (memory.isScarce()) {
                 memory.relieve();
             }
         }
+    }
+
+    /** Schedules a check at the deadline; called when bytes are pending. */
+    private void armDeadline() {
+        if (!isDeadlineArmed) {
+            isDeadlineArmed = true;
+            sentBytesWhenArmed = link.sentBytes();
+            link.loop().timers().after(link.limits().writeDeadlineNanos(), this::checkDeadline);
+        }
+    }
+
+    private void checkDeadline() {
+        isDeadlineArmed = false;
+        LinkLimits limits = link.limits();
+        long pending = link.flushAndCountPending();
+        if (pending == 0) {
+            return;
+        }
+        if (link.sentBytes() != sentBytesWhenArmed || !limits.closeAtWriteDeadline()) {
+            armDeadline();
+            return;
+        }
+        owner.slowConsumer(
+                CloseReason.SLOW_CONSUMER_WRITE_DEADLINE,
+                "WriteDeadline of " + Durations.text(limits.writeDeadlineNanos()) + " exceeded with 1 chunks of "
+                        + pending + " total bytes.");
     }
 
     /** Handles an allocation failure for a message to this peer. Any thread. */

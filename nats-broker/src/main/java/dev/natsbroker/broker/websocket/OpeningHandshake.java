@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.websocket;
 
 import dev.natsbroker.broker.config.WebSocketOptions;
+import dev.natsbroker.broker.config.WebSocketOptions.LoginCookies;
 import dev.natsbroker.broker.connection.WebRequest;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.RevocationWatcher;
@@ -23,12 +24,15 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.cookie.Cookie;
+import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,8 +117,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         Compression compression =
                 listener.options().compression() ? Compression.of(request.headers(), listener.inflatedMax()) : null;
         boolean masked = !"true".equals(request.headers().get(NO_MASKING));
-        WebRequest said =
-                RequestDetails.of(request.headers(), listener.options().cookies(), tls, listener.console() != null);
+        WebRequest said = detailsOf(request.headers(), listener.options().cookies(), tls, listener.console() != null);
         UpgradeTarget target = UpgradeTarget.of(request.uri());
         boolean browser = request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
         // The request may offer several protocols, and Netty's handshaker takes no list.
@@ -280,5 +283,36 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     @Override
     public void flush() {
         // nothing to release
+    }
+
+    /** Extracts the request headers that the connection needs later. */
+    private static WebRequest detailsOf(
+            HttpHeaders headers, LoginCookies names, @Nullable TlsInfo tls, boolean console) {
+        // Proxies that accept HTTP/2 forward each cookie in a separate header.
+        List<Cookie> cookies = headers.getAll(HttpHeaderNames.COOKIE).stream()
+                .flatMap(header -> ServerCookieDecoder.LAX.decodeAll(header).stream())
+                .toList();
+        return new WebRequest(
+                cookieValue(cookies, names.user()),
+                cookieValue(cookies, names.password()),
+                cookieValue(cookies, names.token()),
+                cookieValue(cookies, names.jwt()),
+                ipAddress(headers.get("X-Forwarded-For")),
+                tls,
+                console);
+    }
+
+    /** If several cookies have the same name, the last one wins, as in nats-server. */
+    private static @Nullable String cookieValue(List<Cookie> cookies, @Nullable String name) {
+        return cookies.stream()
+                .filter(cookie -> cookie.name().equals(name))
+                .map(Cookie::value)
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    /** Returns the string if it is a single IP address. */
+    private static @Nullable String ipAddress(@Nullable String text) {
+        return text != null && (NetUtil.isValidIpV4Address(text) || NetUtil.isValidIpV6Address(text)) ? text : null;
     }
 }

@@ -14,11 +14,18 @@ import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.SocketListener;
 import dev.natsbroker.broker.transport.TlsGate;
 import dev.natsbroker.broker.transport.TlsSetup;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -40,6 +47,13 @@ public final class WebSocketListener implements AutoCloseable {
 
     /** Clients buffer this much while disconnected, and send it in one frame after reconnecting. */
     private static final int SENT_AT_ONCE_MAX = 8 << 20;
+
+    /** Serves leaf nodes that connect by WebSocket. */
+    @FunctionalInterface
+    public interface LeafNodeAcceptor {
+        /** The handler of a leaf node at {@code address}, on its event loop. */
+        FramePeer accept(InetSocketAddress address, LoopContext loop);
+    }
 
     private final SocketListener sockets;
     private final WebSocketOptions options;
@@ -206,5 +220,54 @@ public final class WebSocketListener implements AutoCloseable {
 
     ServerLog log() {
         return log;
+    }
+
+    /** Fails a connection that sends a text frame, which MQTT forbids [MQTT-6.0.0-1]. */
+    private static final class BinaryFrameGuard extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext channel, Object received) {
+            if (received instanceof TextWebSocketFrame text) {
+                text.release();
+                channel.fireExceptionCaught(new CorruptedWebSocketFrameException(
+                        WebSocketCloseStatus.INVALID_MESSAGE_TYPE, "MQTT packets must be sent in binary frames"));
+            } else {
+                channel.fireChannelRead(received);
+            }
+        }
+    }
+
+    /**
+     * Limits how much a client or leaf node may send before it has authenticated. A frame is buffered until it is complete, so unauthenticated
+     * peers could otherwise exhaust memory with incomplete frames. Removes itself after authentication. Owned by the connection's event loop.
+     */
+    private static final class LoginGuard extends ChannelInboundHandlerAdapter {
+        private final BooleanSupplier isLoggedIn;
+        private long left;
+
+        /** @param max the maximum number of bytes before authentication */
+        LoginGuard(BooleanSupplier isLoggedIn, long max) {
+            this.isLoggedIn = isLoggedIn;
+            this.left = max;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext channel, Object received) {
+            ByteBuf bytes = (ByteBuf) received;
+            if (isLoggedIn.getAsBoolean()) {
+                channel.fireChannelRead(bytes);
+                channel.pipeline().remove(this);
+                return;
+            }
+            boolean refused = left < 0;
+            left -= bytes.readableBytes();
+            if (left >= 0) {
+                channel.fireChannelRead(bytes);
+                return;
+            }
+            bytes.release();
+            if (!refused) {
+                channel.fireExceptionCaught(new TooLongFrameException("too many bytes before authentication"));
+            }
+        }
     }
 }
