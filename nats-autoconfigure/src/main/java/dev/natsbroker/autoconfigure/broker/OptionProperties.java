@@ -7,6 +7,7 @@ import dev.natsbroker.broker.config.conf.ConfigPosition;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.option.Declaration;
+import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionType;
 import dev.natsbroker.broker.config.option.OptionValues;
 import dev.natsbroker.broker.config.option.PropertyForm;
@@ -101,7 +102,7 @@ record OptionProperties(NatsBrokerProperties released, Map<String, Object> other
             Object value = name == null ? null : get(name, option);
             if (name != null && value != null) {
                 switch (option.type().form()) {
-                    case PLAIN -> option.assign(values, value);
+                    case PLAIN -> option.assign(values, assembled(option, value));
                     case TEXT -> option.assign(values, textOrNull((String) value));
                     case SIZE, SIGNED_SIZE -> option.assign(values, bytes(name, option.type(), (DataSize) value));
                     case PARSED -> parse(name, option, value, values);
@@ -110,6 +111,12 @@ record OptionProperties(NatsBrokerProperties released, Map<String, Object> other
             }
         }
         return values;
+    }
+
+    /** The value of an option from that of its property, which for a block is a map of its keys. */
+    static @Nullable Object assembled(Declaration<?> option, Object value) {
+        OptionBlock fields = option.type().fields();
+        return fields == null ? value : fields.assemble((Map<?, ?>) value);
     }
 
     private static Object bytes(String name, OptionType<?> type, DataSize size) {

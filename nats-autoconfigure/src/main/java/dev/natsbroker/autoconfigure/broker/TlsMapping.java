@@ -68,9 +68,7 @@ final class TlsMapping {
         if (!fields.containsKey("verify")) {
             throw problem(path + " has no verify, so no certificate would be checked; set verify to true or false");
         }
-        OptionValues parsed = new OptionValues();
-        OptionProperties.parse(path, DeclaredProperty.OCSP_PEER, fields, parsed);
-        return (OcspPeerOptions) parsed.get(DeclaredProperty.OCSP_PEER);
+        return (OcspPeerOptions) OptionProperties.assembled(DeclaredProperty.OCSP_PEER, fields);
     }
 
     /** @param path the name of the block, for error messages */

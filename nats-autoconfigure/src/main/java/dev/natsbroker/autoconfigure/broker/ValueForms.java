@@ -20,6 +20,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -103,7 +104,19 @@ final class ValueForms extends AbstractBindHandler {
                 && written != read.doubleValue()) {
             throw unreadable(name, property, String.valueOf(formsOf(target.getType())));
         }
+        if (result instanceof NatsBrokerProperties.User user && user.user() == null && user.nkey() == null) {
+            rejectOrphanedRestriction(name, user, context);
+        }
         return super.onSuccess(name, target, context, result);
+    }
+
+    /** Lists are not merged, so an entry cannot restrict the user of another source. The report names the property and its origin. */
+    private static void rejectOrphanedRestriction(
+            ConfigurationPropertyName name, NatsBrokerProperties.User user, BindContext context) {
+        ConfigurationProperty restriction = find(name.append("proxy-required"), context);
+        if (restriction != null && user.password() == null && user.permissions() == null) {
+            throw new UnboundConfigurationPropertiesException(Set.of(restriction));
+        }
     }
 
     /** {@code allow-responses: false} binds to null, which the check for unknown names would treat as unbound. */

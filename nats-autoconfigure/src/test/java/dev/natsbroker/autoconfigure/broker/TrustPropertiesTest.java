@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,7 +184,20 @@ class TrustPropertiesTest {
         assertThatThrownBy(() -> BrokerYaml.read(
                         BrokerYaml.source("authorization.users: [{user: device, password: b}]"),
                         BrokerYaml.source("authorization.users: [{proxy-required: true}]")))
-                .hasMessageContaining("nats.broker.authorization.users: a user needs either a name or an nkey");
+                .hasStackTraceContaining("users[0].proxy-required");
+    }
+
+    @Test
+    void shouldTakeTheFieldsOfABlockAsTheyAreWritten() {
+        // when
+        BrokerOptions options = BrokerYaml.read("""
+                console.oidc: {issuer: "https://id.example", client-id: page, scope: ""}
+                tls: {cert-file: server.pem, key-file: server.key, ocsp-peer: {verify: true, allowed-clockskew: -1s}}
+                """);
+
+        // then
+        assertThat(options.console().oidc().scope()).isEmpty();
+        assertThat(options.tls().ocspPeer().clockSkew()).isEqualTo(Duration.ofSeconds(-1));
     }
 
     @Test

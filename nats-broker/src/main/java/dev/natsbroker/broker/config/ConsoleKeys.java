@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionRange;
 import dev.natsbroker.broker.config.option.OptionType;
 import dev.natsbroker.broker.config.option.OptionValues;
+import dev.natsbroker.broker.config.option.PropertyForm;
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,10 @@ public final class ConsoleKeys {
             .expecting("Expected console to be a map, got {type}")
             .replacing()
             .readBy(ConsoleKeys::read);
-    private static final OptionBlock PROVIDER =
-            new OptionBlock().expecting("Expected oidc to be a map, got {type}").failingFast();
+    private static final OptionBlock PROVIDER = new OptionBlock()
+            .expecting("Expected oidc to be a map, got {type}")
+            .failingFast()
+            .assembledBy(ConsoleKeys::provider);
 
     private static final Option<String> ISSUER = PROVIDER.option(OptionType.STRING, "", "issuer")
             .doc("issuer URL of the provider; `https`, except on localhost");
@@ -63,7 +66,9 @@ public final class ConsoleKeys {
             .reloads()
             .doc("further origins under which browsers open the console, as `scheme://host[:port]`");
     public static final Option<ConsoleOptions.@Nullable Oidc> OIDC = BLOCK.optional(
-                    OptionType.parsed(Map.class, ConsoleKeys::provider).withFields(PROVIDER), "oidc")
+                    OptionType.of(Map.class, PropertyForm.PLAIN, block -> provider(PROVIDER.read(block)))
+                            .withFields(PROVIDER),
+                    "oidc")
             .reloads("console oidc")
             .doc(
                     "OpenID Connect provider whose access token the page presents to your [auth callout](security.md#openid-connect)");
@@ -84,8 +89,7 @@ public final class ConsoleKeys {
         values.set(PORT, enabled ? ConfigScalars.orDefault(values.get(PORT), ConsoleOptions.DEFAULT_PORT) : 0);
     }
 
-    private static ConsoleOptions.Oidc provider(ConfigEntry block) {
-        OptionValues fields = PROVIDER.read(block);
+    private static ConsoleOptions.Oidc provider(OptionValues fields) {
         return new ConsoleOptions.Oidc(
                 fields.get(ISSUER), fields.get(CLIENT_ID), fields.get(SCOPE), fields.get(ORIGINS));
     }

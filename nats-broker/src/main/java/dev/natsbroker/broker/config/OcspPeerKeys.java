@@ -18,6 +18,7 @@ final class OcspPeerKeys {
     static final OptionBlock BLOCK = new OptionBlock()
             .expecting("error parsing ocsp peer config: it cannot be {type}")
             .failingFast()
+            .assembledBy(OcspPeerKeys::ifEnabled)
             .unknownKeys(entry -> {
                 throw entry.unexpected(UNKNOWN);
             });
@@ -48,7 +49,10 @@ final class OcspPeerKeys {
     /** Returns null if the check is disabled. */
     static @Nullable OcspPeerOptions read(ConfigEntry entry) {
         Boolean flag = entry.value().booleanOrNull();
-        OptionValues fields = flag == null ? BLOCK.read(entry) : new OptionValues().set(VERIFY, flag);
+        return ifEnabled(flag == null ? BLOCK.read(entry) : new OptionValues().set(VERIFY, flag));
+    }
+
+    private static @Nullable OcspPeerOptions ifEnabled(OptionValues fields) {
         return Boolean.TRUE.equals(fields.get(VERIFY)) ? get(fields) : null;
     }
 

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class OptionBlock {
     private @Nullable String label;
     private @Nullable String notAMap;
     private @Nullable Consumer<ConfigEntry> unknownKeys;
+    private Function<OptionValues, @Nullable Object> assembly = values -> values;
     private boolean replaces;
     private boolean failsFast;
 
@@ -90,6 +92,12 @@ public final class OptionBlock {
     /** The block replaces all that other sources have set for it, and a value out of range is reported at the block's position. */
     public OptionBlock replacing() {
         replaces = true;
+        return this;
+    }
+
+    /** Sets how the values of this block become the one value of the option whose {@linkplain OptionType#fields fields} they are. */
+    public OptionBlock assembledBy(Function<OptionValues, @Nullable Object> function) {
+        assembly = function;
         return this;
     }
 
@@ -197,6 +205,13 @@ public final class OptionBlock {
         ConfigEntry apart = block.withOwnValues();
         readInto(apart);
         return apart.values();
+    }
+
+    /** The value of a block whose fields, by name, need no parser: they are taken as they are. */
+    public @Nullable Object assemble(Map<?, ?> fields) {
+        OptionValues values = new OptionValues();
+        own.forEach(option -> option.assign(values, fields.get(option.name())));
+        return assembly.apply(values);
     }
 
     /** Reads a block into the values of its entry. */
