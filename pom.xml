@@ -56,6 +56,8 @@
     <test.tier>quick</test.tier>
     <!-- Formatting all sources takes a minute, so the full tier checks it. -->
     <spotless.check.skip>true</spotless.check.skip>
+    <!-- Nor does the quick tier start Kotlin's compiler for one test class. -->
+    <test.kotlin.phase>none</test.kotlin.phase>
     <forkCount>1C</forkCount>
     <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
     <surefire.timeout>2400</surefire.timeout>
@@ -113,9 +115,10 @@
     <!-- Only samples can be run: `mvn -pl samples/orders -am spring-boot:run` passes over the modules that they are made of. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
-    <argLine>${test.jit}</argLine>
-    <!-- Tests that run for a minute or two end sooner without the optimizing compiler. -->
+    <argLine>${test.jit} ${test.gc}</argLine>
+    <!-- Tests that run for a minute or two end sooner without the optimizing compiler, and with the simplest collector. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.gc>-XX:+UseSerialGC</test.gc>
   </properties>
 
   <dependencyManagement>
@@ -640,6 +643,8 @@
       <properties>
         <excludedGroups/>
         <test.tier>full</test.tier>
+        <test.gc/>
+        <test.kotlin.phase>process-test-classes</test.kotlin.phase>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
       <build>
@@ -665,6 +670,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.kotlin.phase>process-test-classes</test.kotlin.phase>
       </properties>
     </profile>
     <!-- Who skips the tests wants the artifacts, and nothing else. -->
@@ -739,7 +745,8 @@
     </profile>
     <!--
       Error Prone needs JDK 21 and NullAway's JSpecify mode JDK 22 to run, whatever release they compile for; an older
-      JDK builds and tests without them. .mvn/jvm.config opens the compiler to them.
+      JDK builds and tests without them. .mvn/jvm.config opens the compiler to them, and turns off the optimizing
+      JIT compiler, which does not pay off before Maven's JVM exits.
     -->
     <profile>
       <id>analysis</id>

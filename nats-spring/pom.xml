@@ -198,7 +198,7 @@
               <execution>
                 <!-- After Java's, whose fixtures they use. -->
                 <id>test-compile</id>
-                <phase>process-test-classes</phase>
+                <phase>${test.kotlin.phase}</phase>
                 <goals>
                   <goal>test-compile</goal>
                 </goals>

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
 /** The resources that clients connect through: services, ingress, network policy, nats-box. */
+@Tag("full")
 class ConnectionsTest {
 
     @Test
@@ -82,7 +83,6 @@ class ConnectionsTest {
     }
 
     @Test
-    @Tag("full")
     void shouldKeepRoutesAndMonitoringToThoseWhoNeedThem() {
         // given
         Map<String, Object> prometheus =
@@ -162,7 +162,6 @@ class ConnectionsTest {
     }
 
     @Test
-    @Tag("full")
     void shouldOpenTheConsoleOnlyToItsPeers() {
         String values = "config: {console: {enabled: true}, nats: {tls: {enabled: true, secretName: server}}}";
 

@@ -12,6 +12,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -22,6 +23,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 /** Several accounts of a configuration in one test. */
 @EmbeddedNats(config = AccountsTest.SHOP_AND_AUDIT)
 @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
+@Tag("full")
 class AccountsTest {
     static final String SHOP_AND_AUDIT = """
             accounts {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @EmbeddedNats(virtualTime = true)
+@Tag("full")
 class VirtualTimeTest {
 
     private Connection nats;
@@ -124,7 +125,6 @@ class VirtualTimeTest {
     }
 
     @Test
-    @Tag("full")
     void shouldRemoveMessagesBeyondTheMaximumAge(NatsTestClock clock) throws Exception {
         for (StorageType storage : StorageType.values()) {
             // given
@@ -181,7 +181,6 @@ class VirtualTimeTest {
     }
 
     @Test
-    @Tag("full")
     void shouldKeepConnectionsWhileDaysPass(NatsTestClock clock) throws Exception {
         // given
         Instant before = clock.now();

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -36,6 +37,7 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.streams.FOREIGN_GET.subjects=foreign-get",
             "nats.jetstream.key-value-buckets.foreign.history=1"
         })
+@Tag("full")
 class ForeignMessagesTest {
     private static final String CITY = "NATS/1.0\r\nCity: K\u00f6ln\r\n\r\n";
 

@@ -18,6 +18,7 @@ import io.nats.client.impl.Headers;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -30,6 +31,7 @@ import org.springframework.test.context.TestPropertySource;
 
 @NatsApplicationTest
 @TestPropertySource(properties = "nats.jetstream.streams.TRACED.subjects=traced.stored.>")
+@Tag("full")
 class ListenerTraceTest {
     private static final String TRACE = "Trace";
 

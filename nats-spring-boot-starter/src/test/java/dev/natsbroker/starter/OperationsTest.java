@@ -32,6 +32,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -55,6 +56,7 @@ import org.springframework.test.context.TestPropertySource;
             "management.endpoints.web.exposure.include=*",
             "management.endpoint.health.show-details=always"
         })
+@Tag("full")
 class OperationsTest {
 
     @Autowired

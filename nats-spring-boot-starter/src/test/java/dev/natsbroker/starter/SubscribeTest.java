@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ import reactor.core.publisher.Mono;
 @NatsApplicationTest
 @TestPropertySource(properties = "nats.listener.include-exception-message=true")
 @TestPropertySource(properties = {"shop.subject=core.configured", "nats.listener.queue=core-default"})
+@Tag("full")
 class SubscribeTest {
 
     @Autowired

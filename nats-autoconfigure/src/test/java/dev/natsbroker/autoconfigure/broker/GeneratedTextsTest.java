@@ -25,6 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.ResolvableType;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -36,6 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The rows of the manual and the metadata for editors are those that follow from the declarations of the options. With {@code -Dgenerate} this
  * test rewrites both files.
  */
+@Tag("full")
 class GeneratedTextsTest {
 
     private static final Path PAGE = Path.of("../docs/configuration.md");

@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Status;
 
 /** What the health of a broker tells of other servers. */
+@Tag("full")
 class ServersHealthTest {
     private final List<NatsBroker> brokers = new ArrayList<>();
 

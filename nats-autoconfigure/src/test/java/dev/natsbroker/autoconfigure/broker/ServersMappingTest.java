@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.MappingCheck;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,6 +176,7 @@ class ServersMappingTest {
                 "cluster.port=70000 | cluster port 70000 is out of range",
                 "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: no URL is set"
             })
+    @Tag("full")
     void shouldNameWhatIsWrong(String property, String problem) {
         assertThatThrownBy(() -> bind(property))
                 .hasMessageContaining(problem)

@@ -115,6 +115,7 @@ class FailureAnalyzersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldExplainWrongCredentials() throws Exception {
         NatsBroker secured = start(options -> options.user("alice", "secret"));
         ApplicationContextRunner rejected = ClientFixture.contextRunner(secured)
@@ -135,6 +136,7 @@ class FailureAnalyzersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldExplainACertificateThatIsNotTrusted() throws Exception {
         NatsBroker secured = startWithTls();
         FailureAnalysis analysis = analyze(ClientFixture.contextRunner(secured)
@@ -149,6 +151,7 @@ class FailureAnalyzersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldExplainAServerThatWantsTls() throws Exception {
         NatsBroker secured = startWithTls();
         FailureAnalysis analysis = analyze(ClientFixture.contextRunner(secured));

@@ -34,6 +34,7 @@ import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.http.MediaType;
 import org.springframework.test.web.reactive.server.WebTestClient;
 
+@Tag("full")
 class NatsEndpointAutoConfigurationTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
@@ -128,7 +129,6 @@ class NatsEndpointAutoConfigurationTest {
     }
 
     @Test
-    @Tag("full")
     void shouldWorkOverHttp() {
         webContextRunner.run(context -> {
             WebTestClient client = WebTestClient.bindToApplicationContext(context)

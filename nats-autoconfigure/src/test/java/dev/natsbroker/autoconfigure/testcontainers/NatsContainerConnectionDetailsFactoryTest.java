@@ -6,6 +6,7 @@ import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
 import io.nats.client.Connection;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -18,6 +19,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /** With containers that are not started, but say that they are where the broker of the test is: there need be no Docker. */
+@Tag("full")
 class NatsContainerConnectionDetailsFactoryTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();

@@ -10,9 +10,11 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules on the text of the sources of all modules. */
+@Tag("full")
 class SourceRulesTest {
 
     private static final int LINES_MAX = 800;

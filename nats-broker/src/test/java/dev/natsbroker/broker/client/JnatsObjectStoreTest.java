@@ -120,6 +120,7 @@ class JnatsObjectStoreTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldReplaceAndDelete() throws Exception {
         ObjectStore store = bucket("replace");
         store.put(ObjectMeta.builder("a").chunkSize(1000).build(), new Noise(30_500));

@@ -7,8 +7,10 @@ import io.nats.client.Message;
 import io.nats.client.Subscription;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class JnatsOrderByKeyTest {
     private final JetStreamServer server = JetStreamServer.start();
     private final ExtensionClient client = new ExtensionClient(server.connect());

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Accounts that lose JetStream, or go altogether, by a reload, and come back by a later one. */
 @SuppressWarnings("try") // to close a connection may be interrupted
+@Tag("full")
 class JnatsReloadTest {
     private static final String OTHER = "B { users: [ { user: b, password: b } ] }";
     private static final String WITH = "A { users: [ { user: a, password: a } ], jetstream: enabled }";
@@ -82,7 +83,6 @@ class JnatsReloadTest {
     }
 
     @Test
-    @Tag("full")
     void shouldServeTheStreamsOfAnAccountThatComesBack()
             throws IOException, JetStreamApiException, InterruptedException {
         try (NatsBroker broker = Brokers.start(conf(WITH))) {

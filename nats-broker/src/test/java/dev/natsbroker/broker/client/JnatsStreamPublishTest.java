@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the official client can publish to a stream. */
+@Tag("full")
 class JnatsStreamPublishTest extends JetStreamClientTests {
     private static final byte[] DATA = "data".getBytes(UTF_8);
 
@@ -148,7 +149,6 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
     }
 
     @Test
-    @Tag("full")
     void shouldForgetAMessageWhenItsTimeIsOver() throws Exception {
         jsm.addStream(stream("TTL")
                 .allowMessageTtl()

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Management of streams and their messages by the official client. */
+@Tag("full")
 class JnatsStreamsTest extends JetStreamClientTests {
     private static final byte[] EMPTY = {};
 
@@ -141,7 +142,6 @@ class JnatsStreamsTest extends JetStreamClientTests {
     }
 
     @Test
-    @Tag("full")
     void shouldListByPagesAndBySubject() throws Exception {
         List<String> names = new ArrayList<>();
         for (int i = 1000; i < 1270; i++) {

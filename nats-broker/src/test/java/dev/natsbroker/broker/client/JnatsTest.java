@@ -47,6 +47,7 @@ class JnatsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverManyMessagesInOrder() throws Exception {
         int count = 50_000;
         try (Connection publisher = Brokers.connect(broker);

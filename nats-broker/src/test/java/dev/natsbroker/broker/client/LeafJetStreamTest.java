@@ -29,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A hub and a server at its edge, each with JetStream: one reaches the other's by its domain. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class LeafJetStreamTest {
     @TempDir
     private Path folder;
@@ -92,7 +93,6 @@ class LeafJetStreamTest {
     }
 
     @Test
-    @Tag("full")
     void shouldMirrorAStreamOfTheEdgeInTheHub() throws Exception {
         try (Connection there = Brokers.connect(hub);
                 Connection here = Brokers.connect(edge)) {

@@ -18,12 +18,14 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Routes and gateways with {@code verify_cert_and_check_known_urls}; the certificates are for localhost. */
+@Tag("full")
 class KnownUrlsTest {
     /** Stands for a configured server that never responds. */
     @AutoClose

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A site of three leaf nodes, whose account A is connected to a hub of two servers and imports a service of its account L. */
@@ -89,6 +90,7 @@ class LeafClusterTest {
     }
 
     @Test
+    @Tag("full")
     void shouldAnswerFromAServerThatHasNoConnectionToTheHub() {
         network.heal();
         site.get(0).stop();

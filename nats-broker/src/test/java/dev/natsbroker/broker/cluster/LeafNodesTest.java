@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers of ours that extend each other, seen by their clients. */
@@ -100,6 +101,7 @@ class LeafNodesTest {
     }
 
     @Test
+    @Tag("full")
     void shouldBringMessagesThroughAClusterToALeafNodeOnce() {
         try (TestCluster cluster = TestCluster.startWith(2, "", "leafnodes { listen: \"127.0.0.1:-1\" }")) {
             NatsBroker leaf = start("L", remote(cluster.get(0), ""));

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reload adds, removes and changes the remotes of a server. */
@@ -87,6 +88,7 @@ class LeafRemotesReloadTest {
     }
 
     @Test
+    @Tag("full")
     void shouldEndTheAttemptOfARemovedRemoteAtAnyStage() {
         start();
 

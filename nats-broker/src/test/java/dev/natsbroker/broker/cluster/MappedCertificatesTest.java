@@ -9,6 +9,7 @@ import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Routes and gateways with {@code verify_and_map}: the certificate of the other server, here for localhost, has to name the user. */
@@ -48,6 +49,7 @@ class MappedCertificatesTest {
     }
 
     @Test
+    @Tag("full")
     void shouldRejectARouteThatOnlyClaimsTheUser() {
         NatsBroker first = startCluster("other", "other");
 

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keeps {@code docs/configuration.md} true; the module with the properties checks their names. */
+@Tag("full")
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/configuration.md");
     private static final Pattern KEY = Pattern.compile("`([a-z][a-z0-9_.]*)`");

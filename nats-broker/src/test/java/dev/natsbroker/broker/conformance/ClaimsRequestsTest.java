@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class ClaimsRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"full,$SYS", "cache,$SYS", "MEMORY,$SYS", "MEMORY,$SYS.REQ"})
+    @Tag("full")
     void shouldTakeAnUpdateOnTheSubjectOfTheAccount(String type, String prefix) {
         try (OperatedServer operated = new OperatedServer(resolver(type), ACCOUNT)) {
             RawClient client = operated.logIn(ACCOUNT);

@@ -21,6 +21,7 @@ import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -213,6 +214,7 @@ class ConsolePortTest {
 
     @ParameterizedTest
     @CsvSource({"'CN=alice,O=NATS broker tests', PONG", "nobody, Authorization Violation"})
+    @Tag("full")
     void shouldTakeTheUserFromTheCertificate(String user, String answer) throws IOException {
         String users = "authorization { timeout: 60, users: [ {user: a, password: b}, {user: '" + user + "'} ] }";
         server.close();

@@ -64,6 +64,7 @@ class LinkCompressionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ROUTE", "LEAF"})
+    @Tag("full")
     void shouldChangeTheLevelWithoutReconnecting(Kind kind) {
         try (TestServer first = start(true, kind.accepting(FAST));
                 TestServer second = start(true, kind.soliciting(first, FAST))) {

@@ -10,10 +10,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rate limits of users, accounts and streams, on virtual time. */
+@Tag("full")
 class RateLimitsTest {
     private static final String PUB = "PUB a 1\r\nx\r\n";
     private static final String CONF = """

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ class RestoreLimitsTest {
         "memory, max_memory_store: 64KB, '', insufficient memory resources",
         "file, max_file_store: 64KB, '', insufficient storage resources"
     })
+    @Tag("full")
     void shouldRejectMoreBytesThanTheLimit(String storage, String ofServer, String ofAccount, String error) {
         start(ofServer, ofAccount);
 
@@ -118,6 +120,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "file"})
+    @Tag("full")
     void shouldGiveBackWhatARejectedRestoreHasTaken(String storage) {
         start("", "max_mem: 256KB, max_file: 256KB");
         assumeFalse(TestServer.isReference(), "nats-server keeps the beginning of the stream");
@@ -225,6 +228,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../../../../../outside", "a/b", "a.b", "a b", "*"})
+    @Tag("full")
     void shouldRejectAConsumerWithAnInvalidName(String name) {
         start("", "");
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ class RoutedPacksTest {
     }
 
     @Test
+    @Tag("full")
     void shouldSendSingleMessagesToALeafNode() {
         try (LeafPeer leaf = LeafPeer.join(server, "L", ",\"user\":\"leaf\",\"pass\":\"p\"")) {
             leaf.send("LS+ in\r\n").sync();
@@ -186,6 +188,7 @@ class RoutedPacksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {REPLY, "_GR_.aaaaaa.bbbbbb." + REPLY, "$JS.ACK._.hash.S.C.0.2.2.7.0"})
+    @Tag("full")
     void shouldDropAPackOfALeafNode(String reply) {
         try (JetStreamWire client = login("a");
                 LeafPeer leaf = LeafPeer.join(server, "L", ",\"user\":\"leaf\",\"pass\":\"p\"")) {

@@ -34,6 +34,7 @@ class SlowConsumerTest {
     }
 
     @Test
+    @Tag("full")
     void shouldCutOffAClientThatDoesNotReadItsAnswers() {
         String pings = "PING\r\n".repeat(20_000);
         try (TestServer server = TestServer.start("max_pending: 1MB");

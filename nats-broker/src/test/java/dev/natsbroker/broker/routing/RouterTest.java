@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RouterTest {
@@ -314,6 +315,7 @@ class RouterTest {
     }
 
     @Test
+    @Tag("full")
     void shouldNeverServeAClosedSubscriptionWhileAnotherThreadChangesInterest() throws Exception {
         subscribe(sink, "a", null, "steady");
         AtomicBoolean stop = new AtomicBoolean();

@@ -8,6 +8,7 @@ import io.netty.handler.codec.compression.Snappy;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +50,7 @@ class S2CodecTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void shouldRestoreWhatItCompressed(S2Level level) {
         S2Reader reader = readerOf();
         for (int i = 0; i < 300; i++) {

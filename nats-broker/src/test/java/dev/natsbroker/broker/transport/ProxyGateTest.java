@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.TlsOptions;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The header of a proxy comes in plain text, before the handshake. */
+@Tag("full")
 class ProxyGateTest {
     private static final String HEADER = "PROXY TCP4 1.2.3.4 5.6.7.8 1111 4222\r\n";
 

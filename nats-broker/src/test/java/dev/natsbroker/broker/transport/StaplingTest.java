@@ -11,12 +11,14 @@ import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.ExtendedSSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JDK's own stapling, in an application that has turned it on for the whole JVM. */
+@Tag("full")
 class StaplingTest {
     private final TestAuthority authority = new TestAuthority();
 

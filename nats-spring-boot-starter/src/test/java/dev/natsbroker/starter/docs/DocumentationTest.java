@@ -29,11 +29,11 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /** What readers copy from the pages works. */
+@Tag("full")
 class DocumentationTest {
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>(.*?)</dependency>");
 
     @Test
-    @Tag("full")
     void shouldHaveJavaThatCompiles(@TempDir Path classes) {
         List<Snippet> snippets = Snippet.all("java");
 

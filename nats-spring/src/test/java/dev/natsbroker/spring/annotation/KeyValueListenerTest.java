@@ -25,6 +25,7 @@ import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.Header;
 
 @SuppressWarnings("try")
+@Tag("full")
 class KeyValueListenerTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -160,7 +161,6 @@ class KeyValueListenerTest {
     }
 
     @Test
-    @Tag("full")
     void shouldGoOnAfterARestartOfTheBroker() throws Exception {
         // given
         connection.keyValueManagement().delete("settings");

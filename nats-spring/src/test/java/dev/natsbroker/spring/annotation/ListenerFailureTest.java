@@ -43,6 +43,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
@@ -144,6 +145,7 @@ class ListenerFailureTest {
     }
 
     @Test
+    @Tag("full")
     void shouldAnswerBrokenMessages() throws Exception {
         // given
         start(Broken.class);
@@ -335,6 +337,7 @@ class ListenerFailureTest {
     }
 
     @Test
+    @Tag("full")
     void shouldLetErrorHandlersReply() throws Exception {
         // given
         Handled listener = start(Handled.class);
@@ -423,6 +426,7 @@ class ListenerFailureTest {
     }
 
     @Test
+    @Tag("full")
     void shouldInterruptHandlersThatTakeTooLong() throws Exception {
         // given
         Slow listener = start(Slow.class);

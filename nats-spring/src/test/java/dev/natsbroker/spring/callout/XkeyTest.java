@@ -9,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class XkeyTest {
     private static final String SEED = "SXANNYQ72K6ZCOB4VNNPPBZIE5WMHCLDGMDTOQNR5WUUYOD24GQ2R7KDDA";
     private static final byte[] TEXT = "who is it?".getBytes(StandardCharsets.UTF_8);

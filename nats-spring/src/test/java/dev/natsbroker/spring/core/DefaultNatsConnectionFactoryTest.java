@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -168,6 +169,7 @@ class DefaultNatsConnectionFactoryTest {
     }
 
     @Test
+    @Tag("full")
     void shouldNameWrongCredentials() {
         // given
         broker = NatsBroker.start(BrokerOptions.builder()
@@ -306,6 +308,7 @@ class DefaultNatsConnectionFactoryTest {
     }
 
     @Test
+    @Tag("full")
     void shouldTryAgainWhenTheOptionsCannotBeMadeForAMoment() {
         // given
         broker = startBroker(0);

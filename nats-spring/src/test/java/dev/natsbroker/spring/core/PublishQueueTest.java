@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first letter of a subject names its stream; subjects in {@code x} have none. Messages are known by their numbers. */
@@ -199,6 +200,7 @@ class PublishQueueTest implements PublishQueue.Port {
     }
 
     @Test
+    @Tag("full")
     void shouldStoreEachMessageOnceAndInOrderWhateverHappens() {
         long seed = 11;
         Random random = new Random(seed);

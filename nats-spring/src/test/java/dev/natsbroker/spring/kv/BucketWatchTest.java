@@ -138,6 +138,7 @@ class BucketWatchTest {
     }
 
     @Test
+    @Tag("full")
     void shouldGoOnAfterTheServerWasAway() throws Exception {
         // given
         KeyValueBucket<String> bucket = bucket("resumed", String.class);

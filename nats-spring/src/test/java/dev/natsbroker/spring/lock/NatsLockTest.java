@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -364,6 +365,7 @@ class NatsLockTest {
     }
 
     @Test
+    @Tag("full")
     void shouldRenewByItself() {
         // given
         NatsLockRegistry registry = new NatsLockRegistry(

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Value;
@@ -322,6 +323,7 @@ class ObjectStoreTemplateTest {
     }
 
     @Test
+    @Tag("full")
     void shouldFailWhenTheServerGoesAwayAndWorkWhenItIsBack() throws Exception {
         // given
         byte[] content = random(900_000);

@@ -30,6 +30,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
 
 @SuppressWarnings("try")
+@Tag("full")
 class InboxListenerTest extends OutboxFixture {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 
@@ -124,7 +125,6 @@ class InboxListenerTest extends OutboxFixture {
     }
 
     @Test
-    @Tag("full")
     void shouldCommitEffectsAndResultsOnce() throws Exception {
         // given
         publish("tea", "order-1");

@@ -215,6 +215,7 @@ class ReactiveJetStreamTemplateTest {
     }
 
     @Test
+    @Tag("full")
     void shouldKeepTheConnectionWithABacklogOfLargeMessages() throws Exception {
         // given
         management.addStream(StreamConfiguration.builder()

@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.journal.MemoryLogs;
 import dev.natsbroker.broker.runtime.Sweep;
+import org.junit.jupiter.api.Tag;
 
 /** Nothing that was acknowledged is lost, whenever the server or its machine ends. */
+@Tag("full")
 class EngineSimulationTest {
     @Sweep(60)
     void shouldKeepWhatItHasAcknowledged(long seed) throws Exception {

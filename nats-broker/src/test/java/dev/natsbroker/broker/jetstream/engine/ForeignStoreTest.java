@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -205,6 +206,7 @@ class ForeignStoreTest {
     }
 
     @Test
+    @Tag("full")
     void shouldSurviveAnyFlippedBitOfASegmentWithoutInventingAnything() throws IOException {
         Random random = new Random(3);
         for (int i = 0; i < 10; i++) {

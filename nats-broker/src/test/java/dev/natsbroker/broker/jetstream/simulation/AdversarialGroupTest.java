@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The simulation proves something only if its log promises what the real one does. */
 @ParameterizedClass
 @ValueSource(longs = {1, 2, 3, 4, 5})
+@Tag("full")
 class AdversarialGroupTest extends ReplicatedLogContract<LogOwner, AdversarialGroupTest.Group> {
 
     @Parameter

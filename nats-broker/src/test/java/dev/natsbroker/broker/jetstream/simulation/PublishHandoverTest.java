@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client publishes numbers without message ids and never retries, while the stream changes its leader. Only even ones have a reply subject. */
+@Tag("full")
 class PublishHandoverTest {
     private static final Duration INTERVAL = Duration.ofMillis(10);
 
@@ -94,7 +95,6 @@ class PublishHandoverTest {
     }
 
     @Test
-    @Tag("full")
     void shouldTellTheTrueOutcomeOfWhatADeposedLeaderHasLogged() {
         for (int election = 0; election < 6; election++) {
             world.commitDelay = Duration.ofMillis(100);

@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that does not know yet that it is deposed still hears what the meta group decides. */
+@Tag("full")
 class StaleLeaderTest {
 
     private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(4)).found();

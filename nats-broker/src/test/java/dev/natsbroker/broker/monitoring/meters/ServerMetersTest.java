@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The meters of the connections between servers. */
@@ -106,6 +107,7 @@ class ServerMetersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldCountGatewaysOfBothDirections() {
         NatsBroker east = start("gateway { name: east, listen: \"127.0.0.1:-1\" }");
         start("gateway { name: west, listen: \"127.0.0.1:-1\", gateways: [ { name: east, url: \"" + east.gatewayUri()

@@ -50,6 +50,7 @@ class ProtocolLevelsTest extends MqttWire {
     }
 
     @Test
+    @Tag("full")
     void shouldAcceptTheRepeatedPacketsOfVersion31() {
         MqttTestClient client = connect(V31);
 
@@ -82,6 +83,7 @@ class ProtocolLevelsTest extends MqttWire {
     }
 
     @Test
+    @Tag("full")
     void shouldNotEchoWhatWasStoredWhileABridgeWasAway() {
         MqttTestClient watcher = subscriber(V3, "a", 1);
         drop(subscribed(

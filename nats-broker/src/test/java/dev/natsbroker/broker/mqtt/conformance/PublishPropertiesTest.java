@@ -79,6 +79,7 @@ class PublishPropertiesTest extends MqttWire {
     }
 
     @Test
+    @Tag("full")
     void shouldTellEmptyPropertiesFromAbsentOnes() {
         MqttTestClient client = subscriber(V5, "a", 1);
 
@@ -95,6 +96,7 @@ class PublishPropertiesTest extends MqttWire {
 
     @Test
     @Normative(v5 = "3.3.2-5..6")
+    @Tag("full")
     void shouldDropExpiredMessagesAndForwardTheTimeLeft() {
         subscribed(connect(V5, kept("id")), "+", 1).disconnect();
         publish(
@@ -132,6 +134,7 @@ class PublishPropertiesTest extends MqttWire {
 
     @Test
     @Normative(v5 = "3.1.2-26..27 3.3.2-11..12")
+    @Tag("full")
     void shouldResolveEachAliasAndForwardNone() {
         MqttTestClient subscriber = subscriber(V5, "#", 0);
         MqttTestClient limited = subscribed(connect(V5, clean("id").with(TOPIC_ALIAS_MAXIMUM, 1)), "#", 0);

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device does not reach through the server's own topics what its permissions deny. */
+@Tag("full")
 class ReservedTopicsTest extends MqttWire {
 
     private MqttTestClient device(String permissions) {
@@ -37,7 +38,6 @@ class ReservedTopicsTest extends MqttWire {
                 "subscribe: {deny: 'spBv1//0.other.>'}",
                 "subscribe: ['spBv1//0.own.>', '$sparkplug.>', '$marker.*']"
             })
-    @Tag("full")
     void shouldSendOnlyTheCertificatesOfPermittedBirths(String permissions) {
         MqttTestClient device = device(permissions);
         publish(V5, message("spBv1.0/other/NBIRTH/n", "other"), message("spBv1.0/own/NBIRTH/n", "own"));

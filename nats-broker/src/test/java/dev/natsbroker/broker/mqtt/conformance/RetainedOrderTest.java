@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscriber ends with the newest value: what has waited in its session precedes the retained messages of a later SUBSCRIBE. */
+@Tag("full")
 class RetainedOrderTest extends MqttWire {
 
     private void goOfflineAndOnline(int times) {
@@ -47,7 +48,6 @@ class RetainedOrderTest extends MqttWire {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 100})
-    @Tag("full")
     void shouldSendWhatWaitsForASlowClientFirst(int maxAckPending) {
         start("max_ack_pending: " + maxAckPending);
         MqttTestClient dashboard = subscribed(connect(V5, kept("id").with(TestProperty.RECEIVE_MAXIMUM, 1)), "plug", 1);

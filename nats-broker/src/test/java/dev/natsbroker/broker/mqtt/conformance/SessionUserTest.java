@@ -73,6 +73,7 @@ class SessionUserTest extends MqttWire {
     }
 
     @Test
+    @Tag("full")
     void shouldPassTheSessionToARenamedUser() {
         start("", users(BACKEND));
         leaveAnOrderFor(as("backend"));
@@ -89,6 +90,7 @@ class SessionUserTest extends MqttWire {
     }
 
     @Test
+    @Tag("full")
     void shouldGiveASessionWithoutAUserToTheFirstWhoMayReadIt() {
         leaveAnOrderFor(kept("id"));
         reload("", "authorization { users: [%s, %s, %s] }".formatted(SENSOR, BACKEND, RENAMED));
@@ -98,6 +100,7 @@ class SessionUserTest extends MqttWire {
     }
 
     @Test
+    @Tag("full")
     void shouldPublishNoWillOfARemovedUser() {
         start("", users(SENSOR, BACKEND));
         MqttTestClient watcher = subscriber(V5, "will", 1);

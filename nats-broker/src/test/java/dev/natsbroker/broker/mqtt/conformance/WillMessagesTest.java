@@ -23,11 +23,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a will is published, and when not. */
+@Tag("full")
 class WillMessagesTest extends MqttWire {
 
     @BothVersions
     @Normative(v3 = "3.1.2-8 3.1.2-10 3.1.2-12 3.1.2-16", v5 = "3.1.2-7..8 3.1.2-10 3.1.2-14")
-    @Tag("full")
     void shouldPublishTheWillOnceWithItsQos(int version) {
         MqttTestClient watcher = subscriber(version, "#", 2);
         for (int qos = 0; qos <= 2; qos++) {
@@ -57,7 +57,6 @@ class WillMessagesTest extends MqttWire {
 
     @BothVersions
     @Normative(v3 = "3.1.2-10 3.14.4-3", v5 = "3.1.2-10 3.14.4-3")
-    @Tag("full")
     void shouldDiscardTheWillOnDisconnect(int version) {
         MqttTestClient watcher = subscriber(version, "will", 1);
 
@@ -92,7 +91,6 @@ class WillMessagesTest extends MqttWire {
     @ParameterizedTest
     @CsvSource({"60, 100000", "100000, 60"})
     @Normative(v5 = "3.1.2-8")
-    @Tag("full")
     void shouldDelayTheWillAtMostUntilTheSessionEnds(int delay, int expiry) {
         MqttTestClient watcher = subscriber(V5, "will", 0);
         drop(connect(V5, kept("id", expiry).will(delayed("gone", delay))));

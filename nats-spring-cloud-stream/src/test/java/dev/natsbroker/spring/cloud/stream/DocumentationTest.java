@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /** The page about the binder; its Java is compiled with that of all pages. */
+@Tag("full")
 class DocumentationTest {
     private static final Path PAGE = Path.of("../docs/cloud-stream.md");
     private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");

@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -37,6 +38,7 @@ import org.springframework.util.MimeType;
             "spring.cloud.stream.bindings.count-in-0.group=shelf",
             "spring.cloud.stream.bindings.count-in-0.content-type=application/x-compact"
         })
+@Tag("full")
 class EmptyPayloadTest {
     private static final Queue<Stock> SEEN = new ConcurrentLinkedQueue<>();
 

@@ -7,6 +7,7 @@ import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.JetStreamStore;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -28,6 +29,7 @@ import org.springframework.test.context.ContextConfiguration;
             "logging.level.root=warn"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class RequestReplyTest {
     @SpringBootConfiguration(proxyBeanMethods = false)
     @EnableAutoConfiguration

@@ -9,6 +9,7 @@ import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import io.micrometer.observation.tck.TestObservationRegistry;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -36,6 +37,7 @@ import org.springframework.test.context.ContextConfiguration;
             "logging.level.root=warn"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class SeveralBindersTest {
     @SpringBootConfiguration(proxyBeanMethods = false)
     @EnableAutoConfiguration

@@ -134,6 +134,7 @@ class LargeStreamTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"subjects", "ids"})
+    @Tag("full")
     void shouldRebuildAnIndexWithADamagedPage(String index) throws IOException {
         appendKeys(0, KEYS);
         rig.checkpoint(store);
@@ -154,6 +155,7 @@ class LargeStreamTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".manifest", ".run"})
+    @Tag("full")
     void shouldRebuildIndexesWhoseFilesAreMissing(String suffix) throws IOException {
         appendKeys(0, KEYS);
         rig.checkpoint(store);
