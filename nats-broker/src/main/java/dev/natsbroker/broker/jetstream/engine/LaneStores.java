@@ -127,7 +127,7 @@ final class LaneStores implements StreamStores {
     public void endRestore(Stream stream) {
         StreamStorage storage = storageOf(stream);
         storage.save(storage.definition().assignedAs(""));
-        storage.requireSync(); // a store that keeps the mark is deleted as a whole
+        storage.requireSync(); // a store whose files keep the mark is deleted if it loses its journal
     }
 
     /** Creates the store of a new stream; {@code use} gets it on its lane. */

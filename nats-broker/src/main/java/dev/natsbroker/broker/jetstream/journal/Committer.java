@@ -127,6 +127,7 @@ final class Committer {
     /** See {@link SharedLog#requireSync}. */
     void requireSync() {
         positionToSync = pendingBlock.position();
+        checkpointDue = true;
     }
 
     /** Commits, and begins a checkpoint as soon as nothing is pending. */

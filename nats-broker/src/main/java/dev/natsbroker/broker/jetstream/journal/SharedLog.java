@@ -18,7 +18,7 @@ public interface SharedLog extends CommandLog {
      */
     void commit(boolean awaited);
 
-    /** Makes the entries appended so far count as durable only when they are synced, even with a sync interval. */
+    /** Makes the entries appended so far count as durable only when they are synced, even with a sync interval, and checkpoints them soon. */
     default void requireSync() {}
 
     /** Whether publishers should be slowed down, because the log or its checkpoints do not keep up. */

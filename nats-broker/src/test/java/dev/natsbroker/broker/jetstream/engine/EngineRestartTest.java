@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import dev.natsbroker.broker.disk.Folders;
 import org.junit.jupiter.api.Test;
 
 /** What a single server recovers by a restart, or when an account gets JetStream back. */
@@ -80,10 +81,26 @@ class EngineRestartTest {
 
     @Test
     void shouldKeepARestoredStreamAfterAPowerCutDespiteASyncInterval() throws IOException {
-        // given
+        restoreWithASyncInterval();
+
+        assertThat(ask(startOn(disk.image(true)), "$JS.API.STREAM.INFO.A", "")).contains("\"messages\":1,");
+    }
+
+    @Test
+    void shouldKeepARestoredStreamWhoseJournalIsLost() throws IOException {
+        restoreWithASyncInterval().settle();
+        SimulatedDisk image = disk.image(true);
+
+        Folders.remove(image, EngineLife.STORE.resolve("jetstream/journal"));
+
+        assertThat(ask(startOn(image), "$JS.API.STREAM.INFO.A", "")).contains("\"messages\":1,");
+    }
+
+    private EngineLife restoreWithASyncInterval() throws IOException {
         disk.createDirectories(EngineLife.STORE);
         disk.syncDirectory(EngineLife.STORE.getParent());
-        EngineLife.Shape lazy = new EngineLife.Shape(2, false, SHAPE.journal(), SHAPE.files());
+        JournalOptions neverFull = new JournalOptions(1 << 20, 2048, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
+        EngineLife.Shape lazy = new EngineLife.Shape(2, false, neverFull, SHAPE.files());
         EngineLife server = new EngineLife(disk, clock, lazy, 1, heard::add);
         server.start();
         ArchiveWriter archive = new ArchiveWriter();
@@ -95,12 +112,8 @@ class EngineRestartTest {
                 .asString();
         server.publish(chunks, "_R.1", "", archive.take());
         server.settle();
-
-        // when
         assertThat(ask(server, chunks, "")).contains("\"messages\":1,");
-
-        // then
-        assertThat(ask(startOn(disk.image(true)), "$JS.API.STREAM.INFO.A", "")).contains("\"messages\":1,");
+        return server;
     }
 
     @Test
