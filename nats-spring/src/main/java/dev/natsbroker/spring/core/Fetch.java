@@ -50,9 +50,7 @@ public final class Fetch implements AutoCloseable {
      */
     public @Nullable Message next() throws InterruptedException, JetStreamStatusCheckedException {
         while (messagesLeft > 0 && bytesLeft > 0) {
-            // jnats takes a timeout of zero for none, and null for "do not wait".
-            long millis = Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();
-            Message message = inbox.nextMessage(millis > 0 ? Duration.ofMillis(millis) : null);
+            Message message = receive();
             Status status = message == null ? null : message.getStatus();
             if (message == null || (status != null && endsRequest(status))) {
                 messagesLeft = 0;
@@ -64,6 +62,16 @@ public final class Fetch implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    private @Nullable Message receive() throws InterruptedException {
+        long millis = Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();
+        try {
+            // jnats takes a timeout of zero for none, and null for "do not wait".
+            return inbox.nextMessage(millis > 0 ? Duration.ofMillis(millis) : null);
+        } catch (IllegalStateException closed) {
+            return null; // the caller keeps what has arrived
+        }
     }
 
     /** A request that the server is too busy for, or stops with, lasts until its expiry, so that the caller does not repeat it at once. */

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -39,7 +40,8 @@ final class PullLoop {
     private final FluxSink<Message> sink;
     private final Scheduler.Worker worker = Schedulers.boundedElastic().createWorker();
     private final AtomicLong demand = new AtomicLong();
-    private boolean isLookedUp;
+    /** The connection of the first fetch: the flux fails when that is closed. */
+    private @Nullable Connection used;
 
     /** Whether the consumer allows {@link #BYTES_MAX}, and any message fits into it. */
     private boolean limitsBytes;
@@ -126,10 +128,7 @@ final class PullLoop {
 
     private int fetch(int count)
             throws IOException, JetStreamApiException, JetStreamStatusCheckedException, InterruptedException {
-        Connection connection = connections.getConnection();
-        if (!isLookedUp) {
-            lookUp(connection);
-        }
+        Connection connection = used == null ? lookUp() : used;
         long largest = 1;
         int delivered = 0;
         try (Fetch fetch = new Fetch(connection, stream, consumer, pullRequest(count))) {
@@ -158,10 +157,12 @@ final class PullLoop {
                 .build();
     }
 
-    private void lookUp(Connection connection) throws IOException, JetStreamApiException {
+    private Connection lookUp() throws IOException, JetStreamApiException {
+        Connection connection = connections.getConnection();
         ConsumerInfo info = connection.getConsumerContext(stream, consumer).getCachedConsumerInfo();
         long allowed = info == null ? 0 : info.getConsumerConfiguration().getMaxBytes();
         limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);
-        isLookedUp = true;
+        used = connection;
+        return connection;
     }
 }
