@@ -3,13 +3,16 @@ package dev.natsbroker.broker.auth;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.regex.Pattern;
-import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
 /** A configured password or token: plain text, or a bcrypt hash ({@code $2a$}, {@code $2b$}, {@code $2x$}, {@code $2y$}). */
 public final class Password {
     private static final Pattern BCRYPT = Pattern.compile("\\$2[abxy]\\$\\d{2}\\$.*", Pattern.DOTALL);
+
+    private static final Pattern WELL_FORMED = Pattern.compile(".{7}[./A-Za-z0-9]{53}");
+    private static final String ALPHABET = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    private static final int SALT_END = 28;
 
     private final byte[] stored;
     private final boolean hashed;
@@ -46,9 +49,15 @@ public final class Password {
     }
 
     private boolean matchesHash(byte[] password) {
+        StringBuilder hash = new StringBuilder(configured());
+        if (!WELL_FORMED.matcher(hash).matches()) {
+            return false;
+        }
+        // The library compares texts, and some generators set the four bits of the salt's last character that mean nothing.
+        hash.setCharAt(SALT_END, ALPHABET.charAt(ALPHABET.indexOf(hash.charAt(SALT_END)) & 0x30));
         try {
-            return OpenBSDBCrypt.checkPassword(configured(), password);
-        } catch (IllegalArgumentException | DataLengthException damagedHash) {
+            return OpenBSDBCrypt.checkPassword(hash.toString(), password);
+        } catch (IllegalArgumentException costOutOfRange) {
             return false;
         }
     }

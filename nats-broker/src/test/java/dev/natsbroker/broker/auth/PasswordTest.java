@@ -60,7 +60,7 @@ class PasswordTest {
     @ValueSource(
             strings = {
                 "$2a$04$",
-                "$2a$04$tooShort",
+                "$2a$04$tooShort", "$2a$04$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EM$epqI5pYaY3F1XeQe8m",
                 "$2a$04$1yA6WgXEP2ujGy7vKP4iG\u00e9yqweZHrKz9EMTepqI5pYaY3F1XeQe8m",
                 "$2a$99$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EMTepqI5pYaY3F1XeQe8m"
             })
@@ -68,6 +68,11 @@ class PasswordTest {
         assertThat(new Password(stored).isExpensive()).isTrue();
         assertThat(new Password(stored).matches("secret")).isFalse();
         assertThat(new Password(stored).matches(stored)).isFalse();
+    }
+
+    @Test
+    void shouldIgnoreTheUnusedBitsOfTheSalt() {
+        assertThat(new Password("$2a$" + HASH.replace("4iGu", "4iGv")).matches("secret")).isTrue();
     }
 
     @Test
