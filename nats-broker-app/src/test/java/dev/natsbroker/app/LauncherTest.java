@@ -261,6 +261,7 @@ class LauncherTest {
         "128, -XX:MaxRAMPercentage=12.5, +",
         "64, -XX:MaxRAMPercentage=75, -",
         "64, -XX:MaxHeapSize=51539607552, -",
+        "128, -XX:MaxRAM=1g, +",
         "128, -Xmxlots, +"
     })
     void shouldCompressPointersOnlyIfThatDoesNotLimitTheHeap(int gibibytes, String options, String sign)
