@@ -66,7 +66,7 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * Overrides the {@linkplain dev.natsbroker.broker.config.JetStreamOptions#electionTimeout election timeout} of the options. It may be
+     * Overrides the {@linkplain dev.natsbroker.broker.config.JetStreamKeys#ELECTION_TIMEOUT election timeout} of the options. It may be
      * shorter than they allow, which speeds up cluster tests; then use the same value on all servers of the cluster.
      *
      * @throws IllegalArgumentException if it is less than 400 ms
