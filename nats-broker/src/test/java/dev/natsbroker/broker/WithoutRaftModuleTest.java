@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. MQTT is hidden too, but for its entry in the list of parts. */
+/**
+ * An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. MQTT is hidden too, but for its entry in the list of parts.
+ * So is Bouncy Castle: checking the signature of its jar would add a third to the time of a start.
+ */
 @Tag("full")
 class WithoutRaftModuleTest {
 
@@ -34,7 +37,7 @@ class WithoutRaftModuleTest {
     private static final class Excluding extends ClassLoader {
 
         private static final Pattern EXCLUDED = Pattern.compile(
-                "(org\\.apache\\.ratis|.*\\.replication\\.(ratis|log)|.*\\.(broker|codec)\\.mqtt)\\.(?!port\\.MqttPart$).*");
+                "(org\\.apache\\.ratis|org\\.bouncycastle|.*\\.replication\\.(ratis|log)|.*\\.(broker|codec)\\.mqtt)\\.(?!port\\.MqttPart$).*");
 
         Excluding() {
             super(WithoutRaftModuleTest.class.getClassLoader());

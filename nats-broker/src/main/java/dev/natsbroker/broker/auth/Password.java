@@ -53,7 +53,8 @@ public final class Password {
         if (!WELL_FORMED.matcher(hash).matches()) {
             return false;
         }
-        // The library compares texts, and some generators set the four bits of the salt's last character that mean nothing.
+        // The library compares texts, and some generators set the four bits of the salt's last character that mean
+        // nothing.
         hash.setCharAt(SALT_END, ALPHABET.charAt(ALPHABET.indexOf(hash.charAt(SALT_END)) & 0x30));
         try {
             return OpenBSDBCrypt.checkPassword(hash.toString(), password);

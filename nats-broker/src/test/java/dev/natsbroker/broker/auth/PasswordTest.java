@@ -60,7 +60,8 @@ class PasswordTest {
     @ValueSource(
             strings = {
                 "$2a$04$",
-                "$2a$04$tooShort", "$2a$04$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EM$epqI5pYaY3F1XeQe8m",
+                "$2a$04$tooShort",
+                "$2a$04$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EM$epqI5pYaY3F1XeQe8m",
                 "$2a$04$1yA6WgXEP2ujGy7vKP4iG\u00e9yqweZHrKz9EMTepqI5pYaY3F1XeQe8m",
                 "$2a$99$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EMTepqI5pYaY3F1XeQe8m"
             })
@@ -72,7 +73,8 @@ class PasswordTest {
 
     @Test
     void shouldIgnoreTheUnusedBitsOfTheSalt() {
-        assertThat(new Password("$2a$" + HASH.replace("4iGu", "4iGv")).matches("secret")).isTrue();
+        assertThat(new Password("$2a$" + HASH.replace("4iGu", "4iGv")).matches("secret"))
+                .isTrue();
     }
 
     @Test

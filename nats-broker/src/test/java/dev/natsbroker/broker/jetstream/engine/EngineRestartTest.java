@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveWriter;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import dev.natsbroker.broker.disk.Folders;
 import org.junit.jupiter.api.Test;
 
 /** What a single server recovers by a restart, or when an account gets JetStream back. */
@@ -99,7 +99,8 @@ class EngineRestartTest {
     private EngineLife restoreWithASyncInterval() throws IOException {
         disk.createDirectories(EngineLife.STORE);
         disk.syncDirectory(EngineLife.STORE.getParent());
-        JournalOptions neverFull = new JournalOptions(1 << 20, 2048, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
+        JournalOptions neverFull =
+                new JournalOptions(1 << 20, 2048, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
         EngineLife.Shape lazy = new EngineLife.Shape(2, false, neverFull, SHAPE.files());
         EngineLife server = new EngineLife(disk, clock, lazy, 1, heard::add);
         server.start();
