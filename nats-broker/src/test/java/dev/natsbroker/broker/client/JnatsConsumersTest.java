@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
-import io.nats.client.BaseConsumerContext;
 import io.nats.client.Connection;
 import io.nats.client.ConsumeOptions;
 import io.nats.client.ConsumerContext;
@@ -49,10 +48,13 @@ class JnatsConsumersTest extends JetStreamClientTests {
         }
     }
 
-    private static List<Long> sequences(BaseConsumerContext consumer, int count) throws Exception {
+    private static List<Long> sequences(ConsumerContext consumer, int count) throws Exception {
         List<Long> sequences = new ArrayList<>();
         try (var fetch = consumer.fetch(
                 FetchConsumeOptions.builder().maxMessages(count).noWait().build())) {
+            // The deliveries precede this answer. jnats can end a fetch without its last message while that is
+            // arriving.
+            consumer.getConsumerInfo();
             for (Message message = fetch.nextMessage(); message != null; message = fetch.nextMessage()) {
                 sequences.add(message.metaData().streamSequence());
                 message.ackSync(Await.LIMIT);

@@ -71,6 +71,15 @@ class JnatsPullTest extends JetStreamClientTests {
         return IntStream.rangeClosed(from, to).mapToObj(Integer::toString).toList();
     }
 
+    /**
+     * Waits until jnats has queued the deliveries, which precede the consumer's info. It counts a message before it queues it, so a fetch that
+     * is read in between ends without its last message.
+     */
+    private static FetchConsumer arrived(ConsumerContext consumer, FetchConsumer fetch) throws Exception {
+        consumer.getConsumerInfo();
+        return fetch;
+    }
+
     private static List<String> fetched(FetchConsumer fetch) throws Exception {
         List<String> texts = new ArrayList<>();
         for (Message message = fetch.nextMessage(); message != null; message = fetch.nextMessage()) {
@@ -85,7 +94,7 @@ class JnatsPullTest extends JetStreamClientTests {
     void shouldFetch() throws Exception {
         ConsumerContext consumer = durable(stream("FETCH", 50));
 
-        assertThat(fetched(consumer.fetchMessages(20))).isEqualTo(numbers(1, 20));
+        assertThat(fetched(arrived(consumer, consumer.fetchMessages(20)))).isEqualTo(numbers(1, 20));
         assertThat(fetched(consumer.fetch(
                         FetchConsumeOptions.builder().maxMessages(100).noWait().build())))
                 .isEqualTo(numbers(21, 50));
@@ -109,7 +118,7 @@ class JnatsPullTest extends JetStreamClientTests {
         ConsumerContext consumer = durable(stream("BYTES", 9));
         int one = (int) new BytesOfOne(consumer).count();
 
-        assertThat(fetched(consumer.fetchBytes(3 * one))).isEqualTo(numbers(2, 4));
+        assertThat(fetched(arrived(consumer, consumer.fetchBytes(3 * one)))).isEqualTo(numbers(2, 4));
         assertThat(fetched(consumer.fetch(
                         FetchConsumeOptions.builder().maxBytes(100_000).noWait().build())))
                 .isEqualTo(numbers(5, 9));
@@ -135,7 +144,7 @@ class JnatsPullTest extends JetStreamClientTests {
                 .expiresIn(Await.LIMIT_MILLIS)
                 .build())) {
             publish("NEXT", 2, 2);
-            assertThat(textOf(waiting.nextMessage())).isEqualTo("2");
+            assertThat(textOf(arrived(consumer, waiting).nextMessage())).isEqualTo("2");
         }
     }
 
@@ -318,7 +327,7 @@ class JnatsPullTest extends JetStreamClientTests {
                         .ackPolicy(AckPolicy.All)
                         .build());
         Message last = null;
-        try (FetchConsumer fetch = consumer.fetchMessages(10)) {
+        try (FetchConsumer fetch = arrived(consumer, consumer.fetchMessages(10))) {
             for (Message message = fetch.nextMessage(); message != null; message = fetch.nextMessage()) {
                 last = message;
             }
