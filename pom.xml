@@ -362,7 +362,7 @@
               <skipHtmlReport>true</skipHtmlReport>
             </parameter>
           </configuration>
-          <!-- One for each release: see "Promises" in CONTRIBUTING.md. -->
+          <!-- One for each release: see "Compatibility promises" in CONTRIBUTING.md. -->
           <executions>
             <execution>
               <id>api-0.1.0</id>
@@ -402,6 +402,20 @@
                 <oldVersion>
                   <file>
                     <path>${project.basedir}/src/api/${project.artifactId}-0.3.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>api-0.4.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/api/${project.artifactId}-0.4.0.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

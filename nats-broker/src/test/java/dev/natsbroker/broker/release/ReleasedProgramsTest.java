@@ -10,6 +10,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,6 +82,28 @@ class ReleasedProgramsTest {
                         entry("used its disk", true),
                         entry("problems", List.of()),
                         entry("rejected without the key", true));
+    }
+
+    @ParameterizedTest(name = "compiled again: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldRunAProgramThatUsesTheOptionConstantsOfRelease040(boolean compiledAgain) throws Exception {
+        // given
+        Path classes = compile("0.4.0", compiledAgain ? CLASS_PATH : classPathOf("0.4.0"));
+
+        // when
+        Map<String, Object> seen = run(classes);
+
+        // then
+        assertThat(seen)
+                .containsOnly(
+                        entry("default of max_sessions", 1_000_000L),
+                        entry("the record has what was set", true),
+                        entry("asked for the disk's attachment", true),
+                        entry("election_timeout", Duration.ofSeconds(3)),
+                        entry("first session accepted", true),
+                        entry("second session accepted", false),
+                        entry("accepted after a reload", true),
+                        entry("rejected out of range", true));
     }
 
     /** The released API in place of this module's folders of classes. */
