@@ -76,9 +76,9 @@ record RecordedDeadLetters(StoreContents client) {
         return letter;
     }
 
-    void assertThatWorkContinues() throws Exception {
-        // The work queue has stored its redriven message again.
-        assertThatRedrivenMessagesArrive(TASKS, 3);
+    void assertThatWorkContinues(String release) throws Exception {
+        // In 0.3.0, the work queue has stored its redriven message again.
+        assertThatRedrivenMessagesArrive(TASKS, release.equals("0.3.0") ? 3 : 2);
         assertThatRedrivenMessagesArrive(EVENTS, 2);
         assertThatDeadLettersAreRedriven();
         assertThatDeferredMessagesFollow();

@@ -52,7 +52,10 @@ class ReleasedStoresTest {
         "0.2.0, SINGLE_KILLED",
         "0.3.0, SINGLE_STOPPED",
         "0.3.0, SINGLE_INDEXED_KILLED",
-        "0.3.0, SINGLE_ENCRYPTED_STOPPED"
+        "0.3.0, SINGLE_ENCRYPTED_STOPPED",
+        "0.4.0, SINGLE_KILLED",
+        "0.4.0, SINGLE_ENCRYPTED_STOPPED",
+        "0.4.0, SINGLE_TAKEOVER_STOPPED"
     })
     void shouldOpenTheStoreOfASingleServer(String release, StoreKind kind) throws Exception {
         openAndContinue(release, kind);
@@ -63,7 +66,9 @@ class ReleasedStoresTest {
         "0.2.0, CLUSTER_STOPPED",
         "0.2.0, CLUSTER_KILLED",
         "0.3.0, CLUSTER_KILLED",
-        "0.3.0, CLUSTER_ENCRYPTED_STOPPED"
+        "0.3.0, CLUSTER_ENCRYPTED_STOPPED",
+        "0.4.0, CLUSTER_STOPPED",
+        "0.4.0, CLUSTER_KILLED"
     })
     void shouldOpenTheStoresOfACluster(String release, StoreKind kind) throws Exception {
         openAndContinue(release, kind);
@@ -72,25 +77,38 @@ class ReleasedStoresTest {
     private void openAndContinue(String release, StoreKind kind) throws Exception {
         unzip(release + '/' + kind.fileName());
         List<String> changed;
-        try (StoreContents client = start(kind)) {
+        try (StoreContents client = start(release, kind)) {
             assertThat(client.describe()).isEqualTo(Files.readAllLines(folder.resolve(StoreRecorder.CONTENTS)));
             assertThatWorkContinues(client);
             if (!release.equals("0.2.0")) {
-                new RecordedDeadLetters(client).assertThatWorkContinues();
+                new RecordedDeadLetters(client).assertThatWorkContinues(release);
                 new RecordedSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
+            }
+            if (isAtLeast040(release)) {
+                new RecordedRedrives(client).assertThatWorkContinues();
+                new RecordedSources(client).assertThatWorkContinues();
+                new RecordedUserSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
+            }
+            if (kind.isTakenOver()) {
+                new RecordedTakeover(client).assertThatWorkContinues(folder.resolve("S1"));
             }
             if (kind.hasIndexesOnDisk()) {
                 new RecordedIndexes(client).assertThatWorkContinues(folder);
             }
             changed = client.describe();
         }
+        errors.removeIf(line -> line.contains(RecordedUserSessions.EXPECTED_ERROR));
         assertThat(errors).isEmpty();
 
         stop();
 
-        try (StoreContents client = start(kind)) {
+        try (StoreContents client = start(release, kind)) {
             assertThat(client.describe()).isEqualTo(changed);
         }
+    }
+
+    private static boolean isAtLeast040(String release) {
+        return !List.of("0.2.0", "0.3.0").contains(release);
     }
 
     private static void assertThatWorkContinues(StoreContents client) throws Exception {
@@ -111,13 +129,14 @@ class ReleasedStoresTest {
         }
     }
 
-    private StoreContents start(StoreKind kind) throws Exception {
+    private StoreContents start(String release, StoreKind kind) throws Exception {
         int count = kind.servers();
         for (int i = 1; i <= count; i++) {
             List<String> routes = servers.stream()
                     .map(server -> String.valueOf(server.clusterUri()))
                     .toList();
-            String text = StoreContents.configuration(kind, "S" + i, folder.resolve("S" + i), routes);
+            String text = StoreContents.configuration(kind, "S" + i, folder.resolve("S" + i), routes)
+                    + (isAtLeast040(release) ? RecordedUserSessions.USERS : "");
             BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                     .loadText(text, BrokerOptions.defaults())
                     .options();

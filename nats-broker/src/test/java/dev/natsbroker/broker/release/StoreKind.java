@@ -8,6 +8,7 @@ enum StoreKind {
     SINGLE_KILLED,
     SINGLE_INDEXED_KILLED,
     SINGLE_ENCRYPTED_STOPPED,
+    SINGLE_TAKEOVER_STOPPED,
     CLUSTER_STOPPED,
     CLUSTER_KILLED,
     CLUSTER_ENCRYPTED_STOPPED;
@@ -26,6 +27,10 @@ enum StoreKind {
 
     boolean hasIndexesOnDisk() {
         return name().contains("INDEXED");
+    }
+
+    boolean isTakenOver() {
+        return name().contains("TAKEOVER");
     }
 
     String fileName() {

@@ -27,7 +27,8 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Has a release write the stores for {@link ReleasedStoresTest}. The arguments are its launcher, the folder for the ZIP files, and the
- * {@link StoreKind}s. Half of the work is followed by a restart, so that a killed server leaves both checkpoints and a journal.
+ * {@link StoreKind}s. Half of the work is followed by a restart, so that a killed server leaves both checkpoints and a journal. A takeover needs
+ * {@code -Dtest.nats-server}.
  */
 final class StoreRecorder implements AutoCloseable {
     static final String CONTENTS = "contents.txt";
@@ -55,12 +56,18 @@ final class StoreRecorder implements AutoCloseable {
     }
 
     private void record(Path target) throws Exception {
-        try (StoreContents client = start()) {
+        if (kind.isTakenOver()) {
+            try (StoreContents client = start(Path.of(System.getProperty("test.nats-server")))) {
+                new RecordedTakeover(client).writeWithNatsServer();
+            }
+            stop(false);
+        }
+        try (StoreContents client = start(launcher)) {
             create(client);
             work(client, 0);
         }
         stop(false);
-        try (StoreContents client = start()) {
+        try (StoreContents client = start(launcher)) {
             client.describe(); // waits for the leaders
             work(client, 1);
             Files.write(stores.resolve(CONTENTS), client.describe());
@@ -86,12 +93,21 @@ final class StoreRecorder implements AutoCloseable {
                         .replicas(count)
                         .build());
         new RecordedDeadLetters(client).create(count);
+        new RecordedRedrives(client).create(count);
+        new RecordedSources(client).create(count);
     }
 
     private void work(StoreContents client, int half) throws Exception {
         useStreams(client, half);
         new RecordedDeadLetters(client).write(half);
-        new RecordedSessions(URI.create(listening("S1", "MQTT clients")).getPort()).write(half);
+        new RecordedRedrives(client).write(half);
+        new RecordedSources(client).write(half);
+        int mqttPort = URI.create(listening("S1", "MQTT clients")).getPort();
+        new RecordedSessions(mqttPort).write(half);
+        new RecordedUserSessions(mqttPort).write(half);
+        if (kind.isTakenOver()) {
+            new RecordedTakeover(client).write(half);
+        }
         if (kind.hasIndexesOnDisk()) {
             new RecordedIndexes(client).write(half);
         }
@@ -132,14 +148,14 @@ final class StoreRecorder implements AutoCloseable {
         }
     }
 
-    private StoreContents start() throws Exception {
+    private StoreContents start(Path program) throws Exception {
         List<String> routes = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String name = "S" + i;
             Path file = Files.writeString(
                     folder.resolve(name + ".conf"),
-                    StoreContents.configuration(kind, name, stores.resolve(name), routes));
-            ProcessBuilder server = new ProcessBuilder(launcher.toString(), "-c", file.toString());
+                    StoreContents.configuration(kind, name, stores.resolve(name), routes) + RecordedUserSessions.USERS);
+            ProcessBuilder server = new ProcessBuilder(program.toString(), "-c", file.toString());
             server.environment().put("NATS_SERVER_JAVA_OPTS", kind.hasIndexesOnDisk() ? RecordedIndexes.HEAP : "");
             servers.add(server.redirectErrorStream(true)
                     .redirectOutput(folder.resolve(name + ".log").toFile())
@@ -169,13 +185,13 @@ final class StoreRecorder implements AutoCloseable {
         servers.clear();
     }
 
-    /** Leaves out the spare journal files, which hold nothing and do not compress if they are encrypted. */
+    /** Leaves out the reserve and the spare journal files, which hold nothing and may not compress. A server makes them again. */
     private void zip(Path target) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(target));
                 Stream<Path> paths = Files.walk(stores)) {
             zip.setLevel(Deflater.BEST_COMPRESSION);
             for (Path path : paths.skip(1)
-                    .filter(path -> !path.toString().endsWith(".spare"))
+                    .filter(path -> !path.toString().endsWith(".spare") && !path.endsWith("reserve"))
                     .sorted()
                     .toList()) {
                 boolean isFile = Files.isRegularFile(path);
