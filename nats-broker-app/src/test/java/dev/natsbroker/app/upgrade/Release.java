@@ -12,8 +12,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** The launcher of a release: the one that a system property names, or one that is built from the history, once for each user. */
 record Release(String version, String commit) {
-    static final Release LAST = new Release("0.3.0", "ed18f7048e54b381370f4ca92628c6f5d0f6aebb");
-    static final Release WITHOUT_DEAD_LETTERS = new Release("0.2.0", "7a3e936875c75eb10184f6926eec690e84c4846f");
+    static final Release LAST = new Release("0.4.0", "3ae4452e371778819f307497d1d2cad97e4ad1e9");
 
     private static final String LAUNCHER = "nats-server";
     private static final String APPLICATION = "nats-broker-app/target/server";

@@ -95,38 +95,6 @@ class RollingUpgradeTest {
         }
     }
 
-    @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void shouldAcceptDeadLettersOnlyWhenAllServersAreUpgraded() throws Exception {
-        // given
-        for (int i = 0; i < SERVERS - 1; i++) {
-            servers.add(new ClusterServer(ClusterServer.current(), folder, "S" + i, servers));
-        }
-        servers.add(new ClusterServer(
-                List.of(Release.WITHOUT_DEAD_LETTERS.launcher().toString()), folder, "S2", servers));
-        awaitHealthy();
-        createStream();
-        startLoad();
-        String create = "CONSUMER.CREATE.ORDERS.strict";
-        String config = """
-                {"stream_name":"ORDERS","config":{"durable_name":"strict","ack_policy":"explicit","metadata":{"broker.dead_letter":"dead"}}}""";
-
-        try (RetryingClient client = new RetryingClient(servers, 0)) {
-            makeLeader(client, "ORDERS", "S0");
-
-            // when
-            Answer before = client.request(List.of(new Request("$JS.API." + create, config)))
-                    .get(0);
-            replace(2);
-            JsonNode after = client.api(create, config);
-
-            // then
-            assertThat(before.body()).contains("server S2 runs release 0.2.0");
-            assertThat(after.at("/config/metadata/broker.in_force.dead_letter").asString())
-                    .isEqualTo("dead");
-        }
-    }
-
     private void replace(int index) throws Exception {
         ClusterServer old = servers.get(index);
         old.stop();
@@ -150,7 +118,8 @@ class RollingUpgradeTest {
                         "dropped a message of",
                         "is damaged",
                         "cannot trust its log",
-                        "old copy");
+                        "old copy",
+                        "too old");
     }
 
     private void awaitHealthy() throws Exception {
@@ -189,7 +158,7 @@ class RollingUpgradeTest {
         }
     }
 
-    /** It waits for the upgrade of the last server. */
+    /** It begins while one server still runs the last release. */
     private void startRedrive() throws Exception {
         try (RetryingClient client = new RetryingClient(servers, 0)) {
             makeLeader(client, "DEAD", "S0");
