@@ -115,24 +115,13 @@ class PackageDependenciesTest {
                 .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(CLASS_CYCLE_MAX));
     }
 
-    /** Everything else knows only today's formats and protocols. */
+    /** What an old release needs beyond a default value stays out of the other classes. */
     @Test
     void shouldUseLegacyPackagesOnlyAtTheEdges() {
         Map<String, Set<String>> edges = Map.of(
                 "journal", Set.of("JournalFiles", "LaneRecovery", "OwnFiles", "StoreEncryption"),
                 "engine", Set.of("StreamConsumerFactory"),
-                "replica", Set.of("ClusterNode"),
-                "peer",
-                        Set.of(
-                                "Catalog",
-                                "ClusterNode",
-                                "ExtensionGuard",
-                                "FileCopies",
-                                "GroupStores",
-                                "MetaRescue",
-                                "Repairs",
-                                "RescueDecisions",
-                                "SiblingGroups"));
+                "peer", Set.of("Catalog"));
         edges.forEach((parent, users) -> {
             String legacy = "jetstream." + parent + ".legacy";
             noClasses()

@@ -191,19 +191,11 @@ final class PackageTable {
                         "jetstream.store.memory",
                         "account",
                         "routing"));
-        row("jetstream.peer", "replication", "jetstream.model", "json");
-        row("jetstream.peer.legacy", "jetstream.peer", "jetstream.model");
+        row("jetstream.peer", "replication", "jetstream.model", "json", "runtime");
+        row("jetstream.peer.legacy", "jetstream.peer");
         row("jetstream.replica", "jetstream.peer", "replication", "jetstream.model", "disk", "runtime");
-        row(
-                "jetstream.replica.legacy",
-                "jetstream.replica",
-                "jetstream.peer",
-                "jetstream.peer.legacy",
-                "disk",
-                "runtime");
         replicaRow(
                 "jetstream.group",
-                "jetstream.peer.legacy",
                 "jetstream.store.file",
                 "jetstream.store.file.format",
                 "jetstream.stream",
@@ -224,8 +216,6 @@ final class PackageTable {
         streamRow("jetstream.move", "jetstream.engine");
         replicaRow(
                 "jetstream.cluster",
-                "jetstream.peer.legacy",
-                "jetstream.replica.legacy",
                 "operation",
                 "jetstream.consumer",
                 "jetstream.group",
@@ -250,11 +240,10 @@ final class PackageTable {
                         "jetstream.cluster",
                         "jetstream.meta",
                         "jetstream.peer",
-                        "jetstream.peer.legacy",
                         "account",
                         "routing"));
         monitoringRow("monitoring");
-        monitoringRow("monitoring.jetstream", "monitoring", "operation");
+        monitoringRow("monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
         monitoringRow("monitoring.findings", "monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
         monitoringRow(
                 "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");

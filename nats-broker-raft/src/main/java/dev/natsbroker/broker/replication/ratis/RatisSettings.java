@@ -23,7 +23,7 @@ final class RatisSettings {
     /** The election timeout of the preferred first leader, when all servers start together. */
     static final int FIRST_ELECTION_TENTHS = 8;
 
-    /** Allows for clock drift; also, a follower of version 0.2.0 rejects pre-votes for no longer than this. */
+    /** Allows for clock drift. */
     static final int LEASE_TENTHS = 6;
 
     /** The owner already limits unconfirmed blocks, and a block that Ratis rejects waits for the next tick. */

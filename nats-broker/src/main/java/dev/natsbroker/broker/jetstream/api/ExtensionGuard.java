@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.redrive.RedriveSelection;
 import dev.natsbroker.broker.jetstream.redrive.Redrives;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
@@ -105,9 +104,6 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
                 && (others == null || !others.isDefaultInForce())) {
             return admitDefault(request, stream);
         }
-        if (Extensions.areUsedBy(consumer)) {
-            requireUpgraded();
-        }
         String name = consumer.isDurable() ? consumer.durableName() : consumer.name();
         return admitSubjects(
                 request,
@@ -154,7 +150,6 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
         List<CompletableFuture<Void>> checks = new ArrayList<>();
         consumers.forEach((name, archive) -> {
             if (Extensions.areUsedBy(archive.config()) || archive.state().isExtended()) {
-                requireUpgraded();
                 checks.add(admitSubjects(
                         request,
                         stream,
@@ -173,7 +168,6 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
         if (filter == null) {
             return ADMITTED;
         }
-        requireUpgraded();
         DeadLetterRules.requireNoLoop(
                 filter, stream, admin.streams(request.account()).all());
         return rights.get().thenAccept(known -> {
@@ -181,14 +175,6 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
                 throw Extensions.rejection(Extensions.DEAD_LETTER, lacksPermission(filter));
             }
         });
-    }
-
-    private void requireUpgraded() {
-        ClusterMember member = member();
-        if (member != null) {
-            OlderServers.requireExtensions(
-                    member.meta().livePeers(), member.meta().catalog().servers().values());
-        }
     }
 
     private @Nullable ClusterMember member() {

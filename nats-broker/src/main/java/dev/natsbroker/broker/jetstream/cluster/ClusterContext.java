@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.PeerReleases;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapRecord identifies the cluster
  * @param replicas what the replicas share
  * @param catalog the cluster's servers, groups and streams
+ * @param releases which servers are too old
  */
 record ClusterContext(
         JetStream engine,
@@ -46,7 +48,8 @@ record ClusterContext(
         ClusterParts parts,
         BootstrapRecord bootstrapRecord,
         ReplicaContext replicas,
-        Catalog catalog) {
+        Catalog catalog,
+        PeerReleases releases) {
     String self() {
         return replicas.self();
     }
@@ -94,7 +97,7 @@ record ClusterContext(
         clusterClock().after(delay, control(), task);
     }
 
-    /** A server that was last known to run a release before 0.4.0, or null. Callable from any thread. */
+    /** A server that was last known to run release 0.3.0, or null. Callable from any thread. */
     @Nullable
     String olderServer() {
         return catalog.olderServer(livePeers());

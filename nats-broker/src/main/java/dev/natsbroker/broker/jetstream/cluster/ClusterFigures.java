@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param elections how often it has become the leader of a group of streams
  * @param commits how many of its blocks were committed
  * @param commitNanos their total commit time
+ * @param outdatedServers the running servers that are older than the previous release
  */
 public record ClusterFigures(
         String cluster,
@@ -35,7 +37,8 @@ public record ClusterFigures(
         List<OperationStatus> operations,
         long elections,
         long commits,
-        long commitNanos) {
+        long commitNanos,
+        List<OutdatedServer> outdatedServers) {
 
     static final String NO_META_LEADER = "JetStream has not established contact with a meta leader";
 
@@ -43,8 +46,13 @@ public record ClusterFigures(
     public static final String NO_GROUP_LEADER = "its group has no leader";
 
     /** For a server that has not joined a cluster yet, or whose state is unknown. */
-    public static final ClusterFigures UNFOUNDED =
-            new ClusterFigures("", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), List.of(), 0, 0, 0);
+    public static final ClusterFigures UNFOUNDED = unfounded(List.of());
+
+    /** For a server that has not joined a cluster yet, and hears these servers. */
+    public static ClusterFigures unfounded(List<OutdatedServer> outdatedServers) {
+        return new ClusterFigures(
+                "", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), List.of(), 0, 0, 0, outdatedServers);
+    }
 
     /**
      * A replica of a stream that catches up or is repaired.

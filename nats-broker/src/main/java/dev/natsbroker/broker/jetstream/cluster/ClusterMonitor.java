@@ -47,7 +47,8 @@ record ClusterMonitor(
                 cluster.control().operations().list(),
                 groups.elections(),
                 groups.times().count(),
-                groups.times().totalNanos());
+                groups.times().totalNanos(),
+                cluster.releases().outdated());
     }
 
     private ClusterFigures.Group show(GroupMembership membership, Set<String> servers, int streams) {

@@ -14,13 +14,13 @@ import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.jetstream.peer.PeerReleases;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
+import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Topology;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
-import dev.natsbroker.broker.jetstream.replica.legacy.FileCopies;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * a {@link ClusterMember} from then on. Owned by the control lane, except where noted.
  */
 public final class ClusterNode {
-    private static final String TOPIC = "heartbeat";
     private static final Duration BOOTSTRAP_TICK = Duration.ofMillis(50);
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
@@ -53,6 +52,7 @@ public final class ClusterNode {
     private final StoreIdentity identity;
     private final String self;
     private final LivePeers livePeers;
+    private final PeerReleases releases;
     private final Bootstrap bootstrap;
     private final PeerClocks clocks = new PeerClocks();
     private final OtherClusters others;
@@ -79,6 +79,7 @@ public final class ClusterNode {
         this.self = setup.server().name();
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
         this.livePeers = new LivePeers(parts.clusterClock());
+        this.releases = new PeerReleases(parts.network(), parts.clusterClock(), setup.log());
         this.takeover =
                 new ClusterTakeover(setup.control().operations(), parts.clusterClock(), foreignFiles, livePeers);
         this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
@@ -89,8 +90,9 @@ public final class ClusterNode {
     public void start() {
         setup.log().info("Starting JetStream cluster");
         takeover.start();
-        listening =
-                parts.network().listen(TOPIC, (from, message) -> setup.control().execute(() -> hear(from, message)));
+        parts.network().start(setup.control(), this::greetUnheard);
+        listening = parts.network()
+                .listen(Heartbeat.TOPIC, (from, message) -> setup.control().execute(() -> hear(from, message)));
         BootstrapRecord bootstrapRecord = identity.bootstrapRecord();
         if (bootstrapRecord != null) {
             become(bootstrapRecord);
@@ -128,7 +130,7 @@ public final class ClusterNode {
     public CompletableFuture<ClusterFigures> figures() {
         return setup.control()
                 .ask(() -> member == null
-                        ? ClusterFigures.UNFOUNDED
+                        ? ClusterFigures.unfounded(releases.outdated())
                         : member.monitor().figures(conflict()));
     }
 
@@ -165,6 +167,7 @@ public final class ClusterNode {
         }
         ClusterMember present = member;
         parts.clusterClock().after(present == null ? BOOTSTRAP_TICK : TICK, setup.control(), this::tick);
+        releases.review(routedServers());
         if (present == null) {
             beat(null);
             seek();
@@ -197,6 +200,14 @@ public final class ClusterNode {
                 : presence;
     }
 
+    /** A replica that has just started needs all members quickly, to learn whether its disk is an old copy. They respond to a heartbeat. */
+    private void greetUnheard() {
+        if (presence != Heartbeat.Presence.GONE
+                && !routedServers().stream().allMatch(server -> server.equals(self) || releases.isKnown(server))) {
+            beatSoon();
+        }
+    }
+
     private void beatSoon() {
         if (!isHeartbeatDue) {
             isHeartbeatDue = true;
@@ -221,14 +232,15 @@ public final class ClusterNode {
                 setup.clock().now().toEpochMilli(),
                 identity.isExtension(),
                 member == null ? Map.of() : member.groups().progress(),
-                recoveryStatus());
+                recoveryStatus(),
+                ReleaseNumber.OWN.number());
         livePeers.heard(self, own);
         if (member != null) {
             member.noteLeaders();
         }
         // The servers of a hub bootstrap their cluster without their leaf nodes.
         if (own.bootstrapRecord() != null || !around.awaitsHub()) {
-            parts.network().broadcast(TOPIC, Codec.encode(own));
+            parts.network().broadcast(Heartbeat.TOPIC, Codec.encode(own));
         }
     }
 
@@ -257,7 +269,10 @@ public final class ClusterNode {
             warn(
                     from,
                     "another server is named '" + self + "', too: stop it, and give each server its own server_name");
-        } else if (OtherClusters.isForeign(heartbeat, identity)) {
+            return;
+        }
+        boolean isAdmitted = releases.heard(from, heartbeat);
+        if (OtherClusters.isForeign(heartbeat, identity)) {
             others.heard(from, heartbeat);
             warnIgnored(
                     from,
@@ -268,11 +283,10 @@ public final class ClusterNode {
                             + ", and this server that of "
                             + OtherClusters.nameOf(identity.bootstrapRecord(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
-        } else if (OlderServers.isLeftBehind(heartbeat, identity.epoch())) {
-            others.heard(from, heartbeat);
-            warnIgnored(from, "its version cannot join a meta group that was continued without a majority: upgrade it");
-        } else {
+        } else if (isAdmitted) {
             welcome(from, heartbeat);
+        } else if (identity.epoch().isAfter(heartbeat.recovery().epoch())) {
+            others.heard(from, heartbeat); // it cannot learn of the rescue, and so may follow a second meta leader
         }
     }
 
@@ -296,6 +310,9 @@ public final class ClusterNode {
     }
 
     private void seek() {
+        if (releases.refusesAny()) {
+            return; // that server may belong to a cluster, beside which no second one may be bootstrapped
+        }
         Topology around = parts.topology().get();
         BootstrapRecord bootstrapRecord = bootstrap.consider(livePeers.online(), around);
         if (bootstrapRecord == null) {
@@ -364,9 +381,9 @@ public final class ClusterNode {
                 setup.disk(),
                 setup.storage().background(),
                 parts.checkpointBytes(),
-                setup.log(),
-                FileCopies::new);
-        ClusterContext cluster = new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog());
+                setup.log());
+        ClusterContext cluster =
+                new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), releases);
         member = new ClusterMember(cluster, identity, this::beatSoon);
         takeover.joined(cluster);
         member.start();

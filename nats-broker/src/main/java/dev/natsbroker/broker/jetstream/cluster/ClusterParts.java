@@ -3,9 +3,9 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.replication.Consensus;
-import dev.natsbroker.broker.replication.PeerNetwork;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The dependencies of a clustered server. Simulations substitute their own.
  *
- * @param network reaches the other servers
+ * @param network reaches the other servers; {@code consensus} has to use it too
  * @param consensus opens replicated logs
  * @param clusterClock the clock for timeouts between servers
  * @param checkpointBytes the log bytes after which a replica writes a checkpoint
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param advisories publishes an advisory in an account, or in the system account for null; called on the control lane
  */
 public record ClusterParts(
-        PeerNetwork network,
+        PeerGate network,
         Consensus consensus,
         ClusterClock clusterClock,
         long checkpointBytes,

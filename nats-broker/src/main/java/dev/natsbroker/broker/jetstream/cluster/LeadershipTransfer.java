@@ -104,10 +104,6 @@ public final class LeadershipTransfer {
             return Retries.unavailable();
         }
         SiblingGroups siblings = new SiblingGroups(cluster.catalog(), cluster.livePeers(), stream);
-        if (!siblings.areReachable()) {
-            return stepDown(
-                    streamOwner, successors(streamOwner.membership(), wanted).get(0));
-        }
         String successor = siblings.bestOf(
                 successorsOfStream(streamOwner.membership(), stream.assignment().copy(), wanted), leaving.values());
         boolean canMove = stream.move() == null && cluster.livePeers().leaderOf(MetaGroup.ID) != null;
@@ -135,7 +131,7 @@ public final class LeadershipTransfer {
     /** Transfers the leadership of the meta group. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
         return refused(metaMembership.transferLeadership(
-                        successors(metaMembership, wanted).get(0), REQUESTED))
+                        choose(metaMembership, metaSuccessors(), wanted).get(0), REQUESTED))
                 .thenCompose(done -> awaitSuccessor(metaMembership));
     }
 
@@ -224,11 +220,6 @@ public final class LeadershipTransfer {
             String leader = cluster.livePeers().leaderOf(membership.group().id());
             return leader != null && !leader.equals(cluster.self());
         });
-    }
-
-    /** The servers that can take over a group and match {@code wanted}, the best one first; fails if there is none. */
-    private List<String> successors(GroupMembership membership, @Nullable Placement wanted) {
-        return choose(membership, membership == metaMembership ? metaSuccessors() : membership.successors(), wanted);
     }
 
     /** The servers that can take over a single stream, in any order; other streams of the group may be incomplete there. */

@@ -12,7 +12,6 @@ import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.Retries;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.operation.Operation;
 import dev.natsbroker.broker.operation.OperationState;
@@ -185,7 +184,7 @@ public final class MetaRescue {
         if (!own.isVoter() && cluster.catalog().serverNames(true).contains(cluster.self())) {
             return "raft: not a voting member";
         }
-        return OlderServers.objectionToMetaRescue(cluster.livePeers());
+        return cluster.releases().objectionToRescue();
     }
 
     /** The quorum that an operator has allowed; 0 if there is none, or the group has continued. */

@@ -66,8 +66,7 @@ record ReplicaRank(
     }
 
     /**
-     * Collects the ranks of the online servers. Fails unless all of them respond: a server must not be skipped just because it is slow or runs
-     * an older version.
+     * Collects the ranks of the online servers. Fails unless all of them respond: a server must not be skipped just because it is slow.
      */
     static CompletableFuture<List<ReplicaRank>> gather(ClusterContext cluster, long group, Collection<String> servers) {
         List<CompletableFuture<ReplicaRank>> answers = servers.stream()

@@ -73,7 +73,10 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
         if (found == null) {
             throw rejection("the stream has one replica: start its server, or restore it from a backup");
         }
-        decisions.requireSupport(Set.of(), false);
+        String objection = cluster.releases().objectionToRescue();
+        if (objection != null) {
+            throw rejection(objection);
+        }
         this.decisions = decisions;
         this.group = found;
         this.wanted = wanted;

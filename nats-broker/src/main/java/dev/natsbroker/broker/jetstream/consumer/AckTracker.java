@@ -251,9 +251,6 @@ final class AckTracker {
     }
 
     private boolean terminate(String reason) {
-        if (extensions.awaitsUpgrade()) {
-            return false;
-        }
         int entry = pending.find(reply.streamSequence);
         if (entry != PendingMessages.NONE && pending.awaitsAck(entry)) {
             context.progress.failed();

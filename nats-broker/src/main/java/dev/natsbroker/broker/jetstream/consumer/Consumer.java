@@ -239,8 +239,7 @@ public final class Consumer implements StreamListener {
             inactivity.acknowledged(now);
             acks.settle();
         }
-        Delivery.End end =
-                pause.stopsDelivery() || extensions.awaitsUpgrade() ? Delivery.End.NO_RECEIVER : delivery.round();
+        Delivery.End end = pause.stopsDelivery() ? Delivery.End.NO_RECEIVER : delivery.round();
         if (end != Delivery.End.YIELDED && end != Delivery.End.PACED) {
             extensions.limitQueue();
         }

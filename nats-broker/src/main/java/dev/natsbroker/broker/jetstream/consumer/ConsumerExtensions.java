@@ -7,15 +7,11 @@ import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.runtime.Timers;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and drives the parts for order by key, dead letters and the limits of an MQTT session, which a consumer without them does not have. Owned by the lane. */
 final class ConsumerExtensions {
-    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     private final ConsumerContext context;
     private final ConsumerAdvisories advisories;
     private final PendingCount pendingCount;
@@ -23,7 +19,6 @@ final class ConsumerExtensions {
     private @Nullable QueueLimit queueLimit;
     private @Nullable KeyOrder order;
     private @Nullable DeadLetterWriter deadLetters;
-    private Timers.@Nullable Timer recheck;
     private String suspension = "";
 
     ConsumerExtensions(
@@ -38,19 +33,8 @@ final class ConsumerExtensions {
     void configured() {
         configureQueueLimit();
         noteSuspension();
-        boolean wasWaiting = awaitsUpgrade();
-        context.timers.cancel(recheck);
-        recheck = null;
-        boolean isWanted = isConfigured();
-        if (context.state.isExtended() || isWanted && context.consumerStore.allowsExtendedState()) {
+        if (context.state.isExtended() || isConfigured()) {
             activate();
-        } else if (isWanted) {
-            recheck = context.timers.after(RECHECK_NANOS, this::configured);
-            if (!wasWaiting) {
-                context.warn("delivers nothing until all its replicas are known to be newer than release 0.2.0");
-            }
-        } else if (wasWaiting) {
-            schedule.run();
         }
     }
 
@@ -123,7 +107,7 @@ final class ConsumerExtensions {
         return active;
     }
 
-    /** The order of deferred messages, for a caller that knows that every replica can read their state. */
+    /** The order of deferred messages; makes the state extended if it is not yet. */
     KeyOrder activeOrder() {
         return order == null ? activate() : order;
     }
@@ -163,20 +147,13 @@ final class ConsumerExtensions {
 
     private boolean expectDeadLetterOf(long sequence) {
         StoredMessage message = new StoredMessage();
-        if (context.config().ackPolicy() != AckPolicy.EXPLICIT
-                || !context.state.isExtended() && !context.consumerStore.allowsExtendedState()
-                || !context.read(sequence, message)) {
+        if (context.config().ackPolicy() != AckPolicy.EXPLICIT || !context.read(sequence, message)) {
             return false;
         }
         UUID digest = DeadLetter.digestByClient(message);
         activeOrder();
         context.state.extended().receipt(digest, false);
         return true;
-    }
-
-    /** Whether nothing may be delivered, because a replica might misread the state that follows from it. */
-    boolean awaitsUpgrade() {
-        return recheck != null;
     }
 
     @Nullable
@@ -214,7 +191,6 @@ final class ConsumerExtensions {
     }
 
     void stop() {
-        context.timers.cancel(recheck);
         if (queueLimit != null) {
             queueLimit.stop();
         }

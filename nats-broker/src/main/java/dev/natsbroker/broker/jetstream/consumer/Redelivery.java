@@ -134,7 +134,7 @@ final class Redelivery {
     /** Stops redelivering a message that has reached {@code max_deliver}; returns whether it has. */
     boolean exhaustIfDone(int entry) {
         long max = context.config().maxDeliver();
-        if (max <= 0 || pending.deliveries(entry) < max || extensions.awaitsUpgrade()) {
+        if (max <= 0 || pending.deliveries(entry) < max) {
             return false;
         }
         context.progress.failed();

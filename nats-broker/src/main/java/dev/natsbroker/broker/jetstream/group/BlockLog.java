@@ -31,9 +31,6 @@ final class BlockLog implements SharedLog, LogWindow {
 
         /** A store has failed. Called on any thread, perhaps in the middle of a change. */
         void failed(Throwable cause);
-
-        /** Whether a server of the group may run release 0.2.0. */
-        boolean mayHaveOldServer();
     }
 
     private static final int BUFFER_BYTES = 4 << 10;
@@ -291,11 +288,6 @@ final class BlockLog implements SharedLog, LogWindow {
     @Override
     public boolean hasReplicas() {
         return true;
-    }
-
-    @Override
-    public boolean allowsConsumerPacks() {
-        return !listener.mayHaveOldServer();
     }
 
     @Override

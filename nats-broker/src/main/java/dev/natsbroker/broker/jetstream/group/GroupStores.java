@@ -9,7 +9,6 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.Retries;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
@@ -442,11 +441,6 @@ final class GroupStores implements BlockLog.Listener {
     @Override
     public void durable(long position) {
         attached.commits().durable(position);
-    }
-
-    @Override
-    public boolean mayHaveOldServer() {
-        return host.servers().stream().anyMatch(server -> OlderServers.mayCopyFilesOnly(context.livePeers(), server));
     }
 
     /** Only that stream stops, unless it has logged a partial change: then none of the batched entries may be committed. */

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.Retries;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -199,8 +198,6 @@ final class Repairs {
     private CompletableFuture<Void> ask(String server, Turn turn) {
         if (!context.livePeers().isOnline(server)) {
             turn.round.skip("is offline: start it, or remove it from the cluster if it is permanently lost");
-        } else if (OlderServers.copiesFilesOnly(context.livePeers(), server)) {
-            turn.round.skip("runs an older version: upgrade it");
         } else {
             RepairRequest request = turn.round.request(pages.bytesMax(server));
             if (request != null) {

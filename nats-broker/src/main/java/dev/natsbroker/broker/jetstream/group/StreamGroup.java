@@ -2,13 +2,11 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
-import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.peer.Retries;
-import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
@@ -18,7 +16,6 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,20 +196,6 @@ public final class StreamGroup implements ReplicaState {
     }
 
     @Override
-    public void verify(Path directory, Manifest manifest) throws IOException {
-        new StoreFolders(hosting.fileContext(new Inspection()), directory, host.formerCopies())
-                .open(GroupNote.of(manifest), host::definitionOf, any -> List.of(), opened -> {
-                    try (FileStreamStore store = opened.store()) {
-                        store.repair().scrub();
-                        if (!store.isComplete()) {
-                            throw new DamagedReplicaException(
-                                    store.name() + " lacks " + store.repair().describe());
-                        }
-                    }
-                });
-    }
-
-    @Override
     public Manifest rebase(@Nullable Manifest own, Manifest other) {
         GroupNote old = own == null ? null : GroupNote.of(own);
         GroupNote note = GroupNote.of(other).rebase(old);
@@ -281,24 +264,5 @@ public final class StreamGroup implements ReplicaState {
         stores = null;
         context.calls().forget(repairPage);
         return loaded == null ? CompletableFuture.completedFuture(null) : loaded.close();
-    }
-
-    /** The log of read-only stores. */
-    private static final class Inspection implements CommandLog {
-
-        @Override
-        public long append(long asset, byte type, byte[] bytes, int offset, int length) {
-            throw new IllegalStateException("A store that is being verified does not change");
-        }
-
-        @Override
-        public long position() {
-            return 0;
-        }
-
-        @Override
-        public boolean hasReplicas() {
-            return true;
-        }
     }
 }

@@ -39,11 +39,6 @@ public interface CommandLog {
         return false;
     }
 
-    /** Whether every server that may copy the files of the stores can read packs of consumers, which release 0.2.0 cannot. */
-    default boolean allowsConsumerPacks() {
-        return !hasReplicas();
-    }
-
     /**
      * Notifies a log with replicas that a store in use has found damage.
      *

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,14 +19,13 @@ public record RescueDecisions(MetaContext meta) {
      *
      * @param servers those of the new group, whose streams run when a majority of them votes
      * @param kept see {@link Rescue#kept}
-     * @return the id of the new group; fails with 10008 if the group has ended meanwhile, or as {@link #requireSupport} does
+     * @return the id of the new group; fails with 10008 if the group has ended meanwhile
      */
     public CompletableFuture<Long> continueGroup(Continuation how, Set<String> servers, List<Long> kept) {
         return meta.group().decide(change -> {
             if (!meta.catalog().groups().containsKey(how.earlier())) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
-            requireSupport(servers, how.isLossless());
             GroupRecord next =
                     new GroupRecord(change.revision(), Continuation.withoutStores(servers), how.survivor(), how);
             change.groups().add(next);
@@ -40,14 +38,6 @@ public record RescueDecisions(MetaContext meta) {
                             stream.assignments().stream().anyMatch(assignment -> assignment.group() == how.earlier()))
                     .forEach(stream -> change.streams().add(continued(stream, how, next)));
         });
-    }
-
-    /** Fails with 10224 if one of these servers is too old for a rescue or, if messages may be lost, any that is online. */
-    public void requireSupport(Set<String> servers, boolean isLossless) {
-        meta.catalog().servers().values().stream()
-                .filter(server -> servers.contains(server.name())
-                        || !isLossless && meta.livePeers().isOnline(server.name()))
-                .forEach(OlderServers::requireRescue);
     }
 
     /**

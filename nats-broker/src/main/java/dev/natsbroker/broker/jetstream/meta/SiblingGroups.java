@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,14 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param stream a stream with replicas
  */
 public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord stream) {
-    /** Whether the stream can move in place. */
-    public boolean areReachable() {
-        return catalog.servers().values().stream()
-                .filter(server ->
-                        !server.removed() || stream.assignment().servers().contains(server.name()))
-                .allMatch(server -> OlderServers.movesInPlace(livePeers, server));
-    }
-
     /** Whether the stream is the only one in its group. */
     public boolean isAlone() {
         GroupRecord own = catalog.groups().get(stream.assignment().group());

@@ -50,10 +50,9 @@ public record StepDownDecisions(MetaContext meta) {
 
     private SiblingGroups siblingsOf(Request request) {
         StreamRecord stream = meta.catalog().require(request.key);
-        SiblingGroups siblings = new SiblingGroups(meta.catalog(), meta.livePeers(), stream);
-        if (stream.assignment().copy() != request.copy || stream.move() != null || !siblings.areReachable()) {
+        if (stream.assignment().copy() != request.copy || stream.move() != null) {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
-        return siblings;
+        return new SiblingGroups(meta.catalog(), meta.livePeers(), stream);
     }
 }

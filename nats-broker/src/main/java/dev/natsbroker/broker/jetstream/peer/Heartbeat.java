@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param presence whether it is staying or leaving
  * @param clockMillis its wall clock time, since 1970; 0 if not reported
  * @param isExtension whether it has joined over a leaf node connection: it leaves the leadership of the meta group to the hub
- * @param replicas its replicas by the names of their groups; null from version 0.2.0
+ * @param replicas its replicas by the names of their groups
  * @param recovery what it knows of rescues and of other clusters
+ * @param release its {@link ReleaseNumber}, which is taken from the profile if it sends none
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -30,8 +31,12 @@ public record Heartbeat(
         Presence presence,
         long clockMillis,
         boolean isExtension,
-        @Nullable Map<String, ReplicaProgress> replicas,
-        RecoveryStatus recovery) {
+        Map<String, ReplicaProgress> replicas,
+        RecoveryStatus recovery,
+        int release) {
+
+    /** The topic on which heartbeats are broadcast. */
+    public static final String TOPIC = "heartbeat";
     /** Whether a server stays. */
     public enum Presence {
         STAYING,
@@ -46,13 +51,14 @@ public record Heartbeat(
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
         leads = Map.copyOf(leads);
-        recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 sends none
+        // Version 0.2.0 sends neither, and its heartbeat has to be read to report it.
+        replicas = Objects.requireNonNullElse(replicas, Map.of());
+        recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);
+        release = release == 0 ? ReleaseNumber.of(profile).number() : release;
     }
 
     /** The progress of its replica of a group. */
     ReplicaProgress progressOf(String group) {
-        return replicas == null
-                ? ReplicaProgress.ALWAYS_COMPLETE
-                : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
+        return replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
     }
 }

@@ -12,9 +12,6 @@ public record ReplicaProgress(long completeAt, Map<Long, Long> incomplete) {
     /** For a replica that has not reported. */
     static final ReplicaProgress UNKNOWN = new ReplicaProgress(-1, Map.of());
 
-    /** For a server of version 0.2.0, which follows a log only when it is complete. */
-    static final ReplicaProgress ALWAYS_COMPLETE = new ReplicaProgress(Long.MAX_VALUE, Map.of());
-
     /** Copies the map. */
     public ReplicaProgress {
         incomplete = Map.copyOf(incomplete);

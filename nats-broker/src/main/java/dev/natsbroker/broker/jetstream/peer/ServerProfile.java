@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param tags its tags
  * @param memoryBytesMax its limit for memory streams
  * @param fileBytesMax its limit for file streams
- * @param importsStores whether it takes part in moves in place; version 0.2.0 does not
+ * @param importsStores false only from version 0.2.0; always sent, because 0.3.0 and 0.4.0 take a server without it for one of that version
  * @param keepsMessages whether its consumers can keep copies of messages; versions before 0.4.0 cannot
  */
 public record ServerProfile(

@@ -9,7 +9,6 @@ import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -33,16 +32,14 @@ final class CheckpointFetch {
 
     private final ReplicaScope replica;
     private final ReplicaContext context;
-    private final OlderReplicas older;
     private final ReplicaState state;
     private final Set<String> initialMembers = new TreeSet<>();
     private boolean isCancelled;
 
-    CheckpointFetch(ReplicaScope replica, ReplicaState state, OlderReplicas older) {
+    CheckpointFetch(ReplicaScope replica, ReplicaState state) {
         this.replica = replica;
         this.context = replica.context();
         this.state = state;
-        this.older = older;
     }
 
     /** The lowest checkpoint index from which {@code log} can continue: an older checkpoint is useless to its replica. */
@@ -81,26 +78,21 @@ final class CheckpointFetch {
                             CompletableFuture<Replacement> found =
                                     CompletableFuture.failedFuture(new IOException("none is online"));
                             for (String server : others(log.status())) {
-                                found = found.exceptionallyCompose(failure -> older.includes(server)
-                                        ? older.fetch(server, least)
-                                        : fetchManifest(server, least, trustsOwn));
+                                found = found.exceptionallyCompose(failure -> fetchManifest(server, least, trustsOwn));
                             }
                             return found;
                         },
                         replica.lane());
     }
 
-    /** Servers that send a manifest come first, and among them the leader, which is sure to have the log that follows its checkpoint. */
+    /** The leader comes first, because it is sure to have the log that follows its checkpoint. */
     private List<String> others(GroupStatus known) {
         Set<String> servers = new LinkedHashSet<>();
         // A new member knows no voters yet, and all initial members may have been replaced.
         Optional.ofNullable(known.leader()).ifPresent(servers::add);
         servers.addAll(known.voters().isEmpty() ? initialMembers : new TreeSet<>(known.voters()));
         servers.remove(context.self());
-        return servers.stream()
-                .filter(context.livePeers()::isOnline)
-                .sorted(Comparator.comparing(older::includes))
-                .toList();
+        return servers.stream().filter(context.livePeers()::isOnline).toList();
     }
 
     private CompletableFuture<Replacement> fetchManifest(String server, long index, boolean trustsOwn) {

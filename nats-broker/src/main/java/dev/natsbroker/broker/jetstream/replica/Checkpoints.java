@@ -33,10 +33,8 @@ final class Checkpoints {
     private @Nullable Manifest released;
 
     private long begunAt;
-    private boolean isComplete;
     private boolean isRequested;
     private boolean isRunning;
-    private boolean isWriting;
 
     Checkpoints(ReplicaScope replica) {
         this.replica = replica;
@@ -44,24 +42,13 @@ final class Checkpoints {
     }
 
     /** Records that the state was loaded from this checkpoint. */
-    void startAt(Manifest manifest, boolean lacksNothing) {
+    void startAt(Manifest manifest) {
         last = manifest;
-        isComplete = lacksNothing;
         bytesSince.set(0);
         begunAt = context.clusterClock().nanoTime();
     }
 
     Manifest last() {
-        return last;
-    }
-
-    /** The last checkpoint if it reaches {@code index} and its files lack nothing; else null, and another is requested. */
-    @Nullable
-    Manifest completeAt(long index) {
-        if (last.mark().index() < index || !isComplete) {
-            request();
-            return null;
-        }
         return last;
     }
 
@@ -108,11 +95,6 @@ final class Checkpoints {
         return isRunning;
     }
 
-    /** Whether the files are changing. They do not change while a checkpoint waits for its commit, which may wait for a follower's copy. */
-    boolean isWriting() {
-        return isWriting;
-    }
-
     boolean isDue() {
         return !isRunning
                 && (isRequested
@@ -121,19 +103,14 @@ final class Checkpoints {
     }
 
     /** @param committed completes when all that was captured is committed */
-    CompletableFuture<Void> write(
-            ReplicaState.Capture capture, CompletableFuture<LogPosition> committed, boolean lacksNothing) {
+    CompletableFuture<Void> write(ReplicaState.Capture capture, CompletableFuture<LogPosition> committed) {
         isRunning = true;
         isRequested = false;
-        startAt(last, isComplete);
+        startAt(last);
         return committed
-                .thenCompose(mark -> {
-                    isWriting = true;
-                    return replica.read(() -> write(capture, mark));
-                })
+                .thenCompose(mark -> replica.read(() -> write(capture, mark)))
                 .thenAccept(written -> {
                     last = written;
-                    isComplete = lacksNothing;
                     if (unreleased.size() == UNRELEASED_MAX) {
                         unreleased.removeLast();
                     }
@@ -142,10 +119,7 @@ final class Checkpoints {
                     writeNanos = context.clusterClock().nanoTime() - begunAt;
                     capture.done().run();
                 })
-                .whenComplete((done, failure) -> {
-                    isRunning = false;
-                    isWriting = false;
-                });
+                .whenComplete((done, failure) -> isRunning = false);
     }
 
     private Manifest write(ReplicaState.Capture capture, LogPosition mark) throws IOException {

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record Manifest(LogPosition mark, List<String> folders, byte[] note) {
     /** Writes a replica's new files; runs in the background while its state is unloaded. */
-    public interface Replacement {
+    interface Replacement {
         /** Returns their manifest. */
         Manifest install() throws IOException;
     }

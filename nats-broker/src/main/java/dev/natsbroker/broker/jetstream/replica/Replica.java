@@ -52,7 +52,7 @@ public final class Replica {
     private final ReplicaState state;
     private final ReplicaFiles files;
     private final Checkpoints checkpoints;
-    private final OlderReplicas older;
+    private final CopyLeftovers leftovers;
     private final CheckpointFetch fetch;
     private final ReplicaProblems problems;
     private final Candidacy candidacy;
@@ -88,8 +88,8 @@ public final class Replica {
         this.files = new ReplicaFiles(context.disk(), directory);
         ReplicaScope scope = new ReplicaScope(context, lane, group, files);
         this.checkpoints = new Checkpoints(scope);
-        this.older = context.olderReplicas().apply(scope, state);
-        this.fetch = new CheckpointFetch(scope, state, older);
+        this.leftovers = new CopyLeftovers(files);
+        this.fetch = new CheckpointFetch(scope, state);
         this.problems = new ReplicaProblems(context.log(), group);
         this.candidacy = new Candidacy();
         this.retryAt = context.clusterClock().nanoTime();
@@ -98,6 +98,7 @@ public final class Replica {
     /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
     public void open(Map<String, String> initialMembers, boolean isBootstrapping, String firstLeader)
             throws IOException {
+        leftovers.settle();
         LogPosition checkpoint = files.mark();
         Folders.make(context.disk(), files.log());
         fetch.knowInitialMembers(initialMembers.keySet());
@@ -111,7 +112,6 @@ public final class Replica {
                         CheckpointFetch.MANIFEST.about(group),
                         lane,
                         index -> isSound() ? checkpoints.toSkipTo(index) : Retries.unavailable());
-        older.open(this::completeCheckpoint, this::scrub);
         lane.execute(this::tick);
     }
 
@@ -190,7 +190,7 @@ public final class Replica {
         if (isBusy) {
             return;
         }
-        if (isSound() && checkpoints.isDue() && !older.areCopying()) {
+        if (isSound() && checkpoints.isDue()) {
             checkpoint();
         }
         if (isSound() && !isClosing) {
@@ -250,7 +250,7 @@ public final class Replica {
 
     private CompletableFuture<Void> load() {
         condition = Condition.SPOILED;
-        return context.read(lane, older::takeDamageMark)
+        return context.read(lane, leftovers::takeDamageMark)
                 .thenCompose(isMarked -> {
                     scrubs |= isMarked;
                     return context.read(lane, this::revert);
@@ -265,7 +265,6 @@ public final class Replica {
             context.log().warn(logPrefix(group) + "has restored its manifest from a copy; check this server's disk");
         }
         Manifest manifest = files.requireManifest();
-        older.removeLeftovers();
         files.revertTo(manifest);
         return manifest;
     }
@@ -276,7 +275,7 @@ public final class Replica {
         exhausted = applied.index();
         scrubs = false;
         candidacy.restartDelay();
-        checkpoints.startAt(manifest, state.isComplete());
+        checkpoints.startAt(manifest);
     }
 
     private CompletableFuture<Void> follow() {
@@ -304,21 +303,12 @@ public final class Replica {
                     }
                     CompletableFuture<LogPosition> mark =
                             term == null ? CompletableFuture.completedFuture(applied) : term.committed();
-                    return checkpoints
-                            .write(
-                                    capture,
-                                    mark.whenComplete((reached, failure) -> older.withdraw()),
-                                    state.isComplete())
-                            .thenRunAsync(this::step, lane);
+                    return checkpoints.write(capture, mark).thenRunAsync(this::step, lane);
                 })
                 .exceptionally(failure -> {
                     fail(failure);
                     return null;
                 });
-    }
-
-    private @Nullable Manifest completeCheckpoint(long index) {
-        return isSound() && state.isComplete() && !checkpoints.isWriting() ? checkpoints.completeAt(index) : null;
     }
 
     private CompletableFuture<Void> copy() {
@@ -329,7 +319,7 @@ public final class Replica {
                     if (wantedCopy <= manifest.mark().index()) {
                         wantedCopy = NO_COPY;
                     }
-                    checkpoints.startAt(manifest, false);
+                    checkpoints.startAt(manifest);
                     log().checkpointed(manifest.mark());
                 })
                 .exceptionally(failure -> {
@@ -342,7 +332,6 @@ public final class Replica {
 
     private CompletableFuture<Void> unload() {
         endTerm();
-        older.withdraw();
         condition = Condition.UNLOADED;
         return state.unload();
     }
@@ -415,7 +404,6 @@ public final class Replica {
             isClosing = true;
             problems.silence();
             fetch.cancel();
-            older.close();
             context.calls().forget(CheckpointFetch.MANIFEST.about(group));
             checkpoints.request();
             step();

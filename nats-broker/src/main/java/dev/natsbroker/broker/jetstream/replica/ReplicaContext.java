@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 
 /**
  * The dependencies shared by the replicas of a server. Thread-safe.
@@ -27,7 +26,6 @@ import java.util.function.BiFunction;
  * @param background runs blocking disk I/O
  * @param checkpointBytes the log bytes after which a checkpoint is written
  * @param log the operational log
- * @param olderReplicas creates what deals with older releases for a replica
  */
 public record ReplicaContext(
         String self,
@@ -39,8 +37,7 @@ public record ReplicaContext(
         Disk disk,
         Executor background,
         long checkpointBytes,
-        ServerLog log,
-        BiFunction<ReplicaScope, ReplicaState, OlderReplicas> olderReplicas) {
+        ServerLog log) {
     /** Blocking disk I/O with a result. */
     @FunctionalInterface
     public interface Reading<T> {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param disk the file layer
  * @param root the directory
  */
-public record ReplicaFiles(Disk disk, Path root) {
-    private static final String MANIFEST = "manifest";
+record ReplicaFiles(Disk disk, Path root) {
+    static final String MANIFEST = "manifest";
     private static final String COPY = "manifest.copy";
 
     private record Marked(LogPosition mark) {}
@@ -36,7 +36,7 @@ public record ReplicaFiles(Disk disk, Path root) {
     }
 
     /** The directory of the checkpoint. */
-    public Path data() {
+    Path data() {
         return root.resolve("data");
     }
 
@@ -60,14 +60,10 @@ public record ReplicaFiles(Disk disk, Path root) {
                 : Objects.requireNonNullElse(manifest(), Manifest.EMPTY).mark();
     }
 
-    void write(Manifest manifest) throws IOException {
-        writeTo(data(), manifest);
-    }
-
     /** A crash in between leaves the copy one checkpoint behind; reverting to that is like an interrupted checkpoint. */
-    public void writeTo(Path folder, Manifest manifest) throws IOException {
-        new RecordFile<>(disk, folder.resolve(MANIFEST), Manifest.class).write(manifest);
-        new RecordFile<>(disk, folder.resolve(COPY), Manifest.class).write(manifest);
+    void write(Manifest manifest) throws IOException {
+        new RecordFile<>(disk, data().resolve(MANIFEST), Manifest.class).write(manifest);
+        new RecordFile<>(disk, data().resolve(COPY), Manifest.class).write(manifest);
     }
 
     /** Makes the manifest and its copy equal if one of them can be read; returns whether only the copy was readable. */

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.SideBySide;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,13 +28,6 @@ public interface ReplicaState {
      * @return fails with a {@link DamagedReplicaException} if the manifest is unusable
      */
     CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs);
-
-    /**
-     * Reads all of a checkpoint whose files came from another replica. Called in the background.
-     *
-     * @throws DamagedReplicaException if any of it is damaged
-     */
-    default void verify(Path directory, Manifest manifest) throws IOException {}
 
     /**
      * The manifest with which this replica's files continue from another replica's checkpoint; loading it determines what they lack. Called in

@@ -82,7 +82,7 @@ public final class ConsumerState implements DurableState {
         return pending;
     }
 
-    /** Whether it may hold what release 0.2.0 cannot read. */
+    /** Whether it may hold deferred messages and dead letters, for which its snapshot has another version. */
     public boolean isExtended() {
         return deadLetters != null;
     }

@@ -19,11 +19,6 @@ public interface ConsumerStore {
         return false;
     }
 
-    /** Whether every replica can read the state of deferred messages and dead letters, which release 0.2.0 cannot. */
-    default boolean allowsExtendedState() {
-        return true;
-    }
-
     /** A store that persists nothing, for in-memory consumers. */
     ConsumerStore NONE = new ConsumerStore() {
         @Override

@@ -8,7 +8,7 @@ public interface DurableState {
     /** Serializes the whole state in a versioned format. */
     byte[] snapshot();
 
-    /** A snapshot for another replica of the stream. It adds state that matters only while the cluster runs, and that version 0.2.0 cannot read. */
+    /** A snapshot for another replica of the stream. It adds state that matters only while the cluster runs. */
     default byte[] transferSnapshot() {
         return snapshot();
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring.findings;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Duration;
 import java.util.List;
@@ -15,8 +16,11 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
     private static final Set<String> MOVES = Set.of("step-down", "move", "move in place");
 
     void run() {
+        cluster.outdatedServers().forEach(this::outdated);
         meta();
-        inventory.offline().keySet().forEach(this::offline);
+        inventory.offline().keySet().stream()
+                .filter(server -> !isOutdated(server))
+                .forEach(this::offline);
         inventory.placements().forEach(this::placement);
         cluster.catchingUp().forEach(this::catchingUp);
         Set<StreamKey> behind = cluster.catchingUp().stream()
@@ -28,6 +32,27 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
             }
         });
         cluster.operations().forEach(this::operation);
+    }
+
+    private void outdated(OutdatedServer server) {
+        Finding finding = Affected.server(server.name())
+                .finding(
+                        server.isRefused() ? FindingSeverity.PROBLEM : FindingSeverity.WARNING,
+                        FindingKind.SERVER_TOO_OLD,
+                        "runs release " + server.release())
+                .because(server.cause())
+                .remedy(server.remedy());
+        if (server.isRefused()) {
+            inspection.addImpairment(finding);
+        } else {
+            inspection.add(finding);
+        }
+    }
+
+    /** A refused server counts as offline, although it runs. */
+    private boolean isOutdated(String name) {
+        return cluster.outdatedServers().stream()
+                .anyMatch(server -> server.name().equals(name));
     }
 
     private void meta() {

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
+import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.util.ArrayList;
@@ -78,6 +79,11 @@ public final class JetStreamProblems {
             @Nullable ClusterFigures cluster, BiPredicate<String, String> wanted) {
         if (cluster == null) {
             return List.of();
+        }
+        for (OutdatedServer server : cluster.outdatedServers()) {
+            if (server.isRefused()) {
+                return List.of(JetStreamProblem.ofServer("JetStream: " + server.describe(), ""));
+            }
         }
         String ofMeta = cluster.metaProblem();
         if (ofMeta != null) {

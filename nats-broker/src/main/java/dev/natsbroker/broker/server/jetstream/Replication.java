@@ -8,6 +8,7 @@ import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -30,6 +31,7 @@ final class Replication implements AutoCloseable {
     private final ServerContext server;
     private final BrokerView broker;
     private final SystemNetwork network;
+    private final PeerGate gate;
     private final Duration electionTimeout;
     private final RatisConsensus consensus;
     private final OutboundMessage outbound = new OutboundMessage();
@@ -48,10 +50,11 @@ final class Replication implements AutoCloseable {
                 broker.loops(),
                 environment.random(),
                 server.log());
+        this.gate = new PeerGate(network);
         this.electionTimeout =
                 environment.machine().electionTimeout(broker.options().get(JetStreamKeys.ELECTION_TIMEOUT));
         Tuning tuning = Tuning.DEFAULT.withElectionTimeout(electionTimeout);
-        this.consensus = new RatisConsensus(broker.serverName(), network, operatorLogOf(server.log()), tuning, disk);
+        this.consensus = new RatisConsensus(broker.serverName(), gate, operatorLogOf(server.log()), tuning, disk);
     }
 
     /** Fails the start before anything is opened if the application has excluded the module that a cluster needs. */
@@ -82,7 +85,7 @@ final class Replication implements AutoCloseable {
 
     ClusterParts parts(Supplier<Topology> topology, Consumer<String> accountLookup) {
         return new ClusterParts(
-                network,
+                gate,
                 consensus,
                 ClusterClock.real(electionTimeout),
                 ClusterParts.CHECKPOINT_BYTES,

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
-import dev.natsbroker.broker.jetstream.model.SubjectLimit;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
@@ -327,31 +326,5 @@ class AckTest {
         assertThat(inbox.take()).isEmpty();
         fixture.advance(Duration.ofSeconds(1));
         assertThat(payloads(inbox.take())).containsExactly("1", "3", "4");
-    }
-
-    private void orderByKey() {
-        Consumer consumer = fixture.consumer();
-        fixture.lane.ask(() -> {
-            consumer.update(consumer.config().toBuilder()
-                    .maxAckPendingPerSubject(List.of(new SubjectLimit("", List.of(), 1)))
-                    .build());
-            return true;
-        });
-    }
-
-    @Test
-    void shouldNotOrderByKeyWhileAReplicaWouldMisreadTheState() {
-        fixture.publishMany(2);
-        fixture.create(c -> c);
-        fixture.journal().hasOldReplica = true;
-        orderByKey();
-
-        var inbox = fixture.next("2");
-        assertThat(inbox.all()).isEmpty();
-        assertThat(fixture.consumer().state().isExtended()).isFalse();
-
-        fixture.journal().hasOldReplica = false;
-        fixture.lane.advance(Duration.ofSeconds(1));
-        assertThat(inbox.all()).hasSize(1);
     }
 }

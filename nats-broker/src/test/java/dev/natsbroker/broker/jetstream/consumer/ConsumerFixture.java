@@ -33,12 +33,6 @@ final class ConsumerFixture implements AutoCloseable {
         boolean durableAtOnce = true;
         boolean deleted;
         boolean failed;
-        boolean hasOldReplica;
-
-        @Override
-        public boolean allowsExtendedState() {
-            return !hasOldReplica;
-        }
 
         private void check() {
             if (failed) {

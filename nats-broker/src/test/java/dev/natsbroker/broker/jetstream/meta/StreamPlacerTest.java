@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
+import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.time.Duration;
@@ -45,7 +46,8 @@ class StreamPlacerTest {
                         0,
                         false,
                         Map.of(),
-                        RecoveryStatus.NONE));
+                        RecoveryStatus.NONE,
+                        ReleaseNumber.OWN.number()));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

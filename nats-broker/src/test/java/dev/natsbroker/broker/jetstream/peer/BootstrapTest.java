@@ -58,7 +58,8 @@ class BootstrapTest {
                 0,
                 false,
                 Map.of(),
-                RecoveryStatus.NONE);
+                RecoveryStatus.NONE,
+                ReleaseNumber.OWN.number());
     }
 
     private static final class Clock implements ClusterClock {

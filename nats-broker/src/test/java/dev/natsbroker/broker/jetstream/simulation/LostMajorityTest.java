@@ -97,14 +97,6 @@ class LostMajorityTest {
                         .remove(node.member().meta().catalog().servers().get(server)));
     }
 
-    /** Has a server hear the heartbeats of a server of version 0.2.0 from now on. */
-    private void hearOldVersion(String listener) {
-        byte[] heartbeat = """
-                {"profile":{"store":"1","cluster":"C","tags":[]},"backs":"","leads":{},"presence":"STAYING"}""".getBytes(StandardCharsets.UTF_8);
-        new SimulatedServer(world, "older", new SimulatedDisk(1)).send(listener, "heartbeat", heartbeat);
-        world.after(Duration.ofMillis(500), Runnable::run, () -> hearOldVersion(listener));
-    }
-
     private Assignment assignmentOf(String name) {
         return metaLeader()
                 .ask(node -> CompletableFuture.completedFuture(node.member()
@@ -617,9 +609,19 @@ class LostMajorityTest {
         found(1, 5);
         List<String> servers = fill("s", 3);
         kill(servers.get(1), servers.get(2));
-        hearOldVersion(metaLeader().name);
+        OldServer.start(world, "older", OldServer.RELEASE_2);
 
-        assertThatThrownBy(() -> rescueStream(true)).hasMessageContaining("server 'older' runs an older version");
+        assertThatThrownBy(() -> rescueStream(true)).hasMessageContaining("server 'older' runs release 0.2");
+    }
+
+    @Test
+    void shouldRejectToRescueTheMetaGroupWhileAnOlderVersionRuns() {
+        found(1, 3);
+        kill("S2", "S3");
+        OldServer.start(world, "S2", OldServer.RELEASE_2);
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThatThrownBy(() -> rescueMeta("S1", 1)).hasMessageContaining("server 'S2' runs release 0.2");
     }
 
     @Test
@@ -629,13 +631,10 @@ class LostMajorityTest {
         rescueMeta("S1", 1);
         metaLeader();
 
-        hearOldVersion("S1");
+        OldServer.start(world, "older", OldServer.RELEASE_2);
         world.runFor(Duration.ofSeconds(5));
 
-        assertThat(linesOf("S1", "server 'older' is ignored"))
-                .singleElement()
-                .asString()
-                .endsWith("upgrade it");
+        assertThat(linesOf("S1", "server 'older' runs release 0.2")).hasSize(1);
         assertThat(world.servers.get("S1").figures().metaProblem()).isNull();
     }
 

@@ -61,7 +61,7 @@ class OperatorWarningsTest {
         SimulatedServer listener = world.servers.get("S1");
         SimulatedServer older = new SimulatedServer(world, "older", new SimulatedDisk(1));
         String heartbeat = """
-                {"profile":{"store":"1","cluster":"C","tags":[]},"backs":"","leads":{},"presence":"GONE"}""";
+                {"profile":{"store":"1","cluster":"C","tags":[],"importsStores":true,"keepsMessages":true},"backs":"","leads":{},"presence":"GONE"}""";
 
         for (int i = 0; i < 20; i++) {
             older.send(listener.name, "heartbeat", heartbeat.getBytes(StandardCharsets.UTF_8));

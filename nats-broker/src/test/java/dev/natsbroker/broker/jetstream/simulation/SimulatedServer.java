@@ -26,6 +26,7 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
@@ -176,7 +177,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         node = new ClusterNode(
                 engine,
                 new ClusterParts(
-                        this,
+                        new PeerGate(this),
                         consensus,
                         world,
                         world.any(world.checkpointBytes),

@@ -54,17 +54,6 @@ class ConsumerPacksTest {
     }
 
     @Test
-    void shouldWriteNoPacksWhileAReplicaCannotReadThem() throws IOException {
-        rig.log.allowsPacks = false;
-        create(1, 140);
-
-        rig.checkpoint(store);
-
-        assertThat(files(".state")).hasSize(140);
-        assertThat(checkpointVersion()).isEqualTo(1);
-    }
-
-    @Test
     void shouldRewriteOnlyThePackThatHasChanged() {
         create(1, 600);
         rig.checkpoint(store);

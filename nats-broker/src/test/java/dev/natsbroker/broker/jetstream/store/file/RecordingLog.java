@@ -11,16 +11,10 @@ final class RecordingLog implements CommandLog {
     record Entry(long asset, byte type, byte[] bytes, long position) {}
 
     final List<Entry> entries = new ArrayList<>();
-    boolean allowsPacks = true;
 
     private long position = 1000;
     boolean failing;
     boolean full;
-
-    @Override
-    public boolean allowsConsumerPacks() {
-        return allowsPacks;
-    }
 
     @Override
     public long append(long asset, byte type, byte[] bytes, int offset, int length) {

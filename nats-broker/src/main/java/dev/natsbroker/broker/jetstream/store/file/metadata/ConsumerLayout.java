@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file.metadata;
 
-import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerPack;
 import dev.natsbroker.broker.jetstream.store.file.format.StateFile;
@@ -22,7 +21,6 @@ import java.util.function.IntFunction;
  * lane.
  */
 final class ConsumerLayout {
-    private final CommandLog log;
     /** The ids of the live consumers; a view. */
     private final NavigableSet<Integer> ids;
 
@@ -34,8 +32,7 @@ final class ConsumerLayout {
     private final Set<Integer> changedPacks = new TreeSet<>();
     private final Set<String> obsoleteNames = new TreeSet<>();
 
-    ConsumerLayout(CommandLog log, NavigableSet<Integer> ids) {
-        this.log = log;
+    ConsumerLayout(NavigableSet<Integer> ids) {
         this.ids = ids;
     }
 
@@ -64,7 +61,7 @@ final class ConsumerLayout {
     }
 
     private boolean isPacking() {
-        return !packs.isEmpty() || ids.size() > ConsumerPack.IDS && log.allowsConsumerPacks();
+        return !packs.isEmpty() || ids.size() > ConsumerPack.IDS;
     }
 
     /** Captures the changed files; {@code snapshots} is asked only for the consumers in them. */

@@ -76,11 +76,6 @@ public final class Consumers {
             return context.health().rejectsChanges();
         }
 
-        @Override
-        public boolean allowsExtendedState() {
-            return context.log().allowsConsumerPacks();
-        }
-
         public int id() {
             return id;
         }
@@ -122,7 +117,7 @@ public final class Consumers {
     public Consumers(StoreContext context, ConsumerStates states) {
         this.context = context;
         this.states = states;
-        this.layout = new ConsumerLayout(context.log(), byId.navigableKeySet());
+        this.layout = new ConsumerLayout(byId.navigableKeySet());
     }
 
     public ConsumerStore create(String name, byte[] meta, DurableState state) {

@@ -1,0 +1,113 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Learns the release of each running server from its heartbeats, opens the {@link PeerGate} for those that this server may replicate with, and
+ * reports those that are too old. It never asks the catalog, which says what a server has run once. Owned by the control lane.
+ */
+public final class PeerReleases {
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    private record Heard(ReleaseNumber release, boolean isGone, long atNanos) {}
+
+    private final PeerGate gate;
+    private final ClusterClock clusterClock;
+    private final ServerLog log;
+    private final SortedMap<String, Heard> servers = new TreeMap<>();
+    /** The release with which each server was last heard, however long ago. */
+    private final Map<String, ReleaseNumber> reported = new HashMap<>();
+
+    /** Starts with no known servers. */
+    public PeerReleases(PeerGate gate, ClusterClock clusterClock, ServerLog log) {
+        this.gate = gate;
+        this.clusterClock = clusterClock;
+        this.log = log;
+    }
+
+    /** Records the heartbeat of another server; returns whether this one may work with it. */
+    public boolean heard(String server, Heartbeat heartbeat) {
+        ReleaseNumber release = new ReleaseNumber(heartbeat.release());
+        boolean isGone = heartbeat.presence() == Heartbeat.Presence.GONE;
+        Heard before = servers.put(server, new Heard(release, isGone, clusterClock.nanoTime()));
+        if (before == null || !before.release.equals(release)) {
+            updateGate();
+        }
+        if (!isGone && !release.equals(reported.put(server, release)) && release.isOutdated()) {
+            report(new OutdatedServer(server, release));
+        }
+        return gate.admits(server);
+    }
+
+    private void report(OutdatedServer server) {
+        if (server.isRefused()) {
+            log.error("JetStream: " + server.describe());
+        } else {
+            log.warn("JetStream: " + server.describe());
+        }
+    }
+
+    /**
+     * Forgets the servers that have stopped, because they may come back with any release. One that has a route only sends no heartbeats, and
+     * its logs may work.
+     *
+     * @param routed the servers to which this one has routes
+     */
+    public void review(Set<String> routed) {
+        if (servers.entrySet().removeIf(each -> !isRunning(each.getValue()) && !routed.contains(each.getKey()))) {
+            updateGate();
+        }
+    }
+
+    private boolean isRunning(Heard heard) {
+        return !heard.isGone && !clusterClock.hasPassed(clusterClock.scaled(SILENCE_MAX), heard.atNanos);
+    }
+
+    /** An earlier release still replicates with a server that this one refuses, and would pass this one's log entries on to it. */
+    private void updateGate() {
+        boolean needsOwn = refusesAny();
+        Set<String> admitted = new HashSet<>();
+        Set<String> refused = new HashSet<>();
+        servers.forEach((name, heard) ->
+                (needsOwn && heard.release.isBefore(ReleaseNumber.OWN) ? refused : admitted).add(name));
+        gate.update(admitted, refused);
+    }
+
+    /** Whether the release of a server is known. */
+    public boolean isKnown(String server) {
+        return servers.containsKey(server);
+    }
+
+    /** Whether a server of a refused release runs. */
+    public boolean refusesAny() {
+        return servers.values().stream().anyMatch(heard -> heard.release.isRefused());
+    }
+
+    /** The running servers that are older than the previous release, by name. */
+    public List<OutdatedServer> outdated() {
+        return servers.entrySet().stream()
+                .filter(each -> each.getValue().release.isOutdated())
+                .map(each -> new OutdatedServer(each.getKey(), each.getValue().release))
+                .toList();
+    }
+
+    /** Why no group may be continued without a majority, or null: the servers that seem to be lost may run, and acknowledge messages. */
+    public @Nullable String objectionToRescue() {
+        return outdated().stream()
+                .filter(OutdatedServer::isRefused)
+                .findFirst()
+                .map(server -> "server '" + server.name() + "' runs release " + server.release()
+                        + ", which is too old: upgrade or stop it")
+                .orElse(null);
+    }
+}

@@ -1,0 +1,42 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import java.time.Duration;
+
+/** The heartbeats of a server of an earlier release, which reach every server that is not cut off. */
+final class OldServer {
+
+    static final String RELEASE_2 = """
+            {"profile":{"store":"1","cluster":"C","tags":[]},"backs":"","leads":{},"presence":"STAYING"}""";
+    static final String RELEASE_3 = RELEASE_2.replace("[]}", "[],\"importsStores\":true},\"replicas\":{}");
+    static final String RELEASE_4 = RELEASE_3.replace("true", "true,\"keepsMessages\":true");
+
+    private final World world;
+    private final SimulatedServer sender;
+    private final byte[] heartbeat;
+
+    private OldServer(World world, String name, String heartbeat) {
+        this.world = world;
+        this.sender = new SimulatedServer(world, name, new SimulatedDisk(1));
+        this.heartbeat = heartbeat.getBytes(UTF_8);
+    }
+
+    static OldServer start(World world, String name, String heartbeat) {
+        OldServer server = new OldServer(world, name, heartbeat);
+        server.beat();
+        return server;
+    }
+
+    private void beat() {
+        if (sender.isAlive()) {
+            sender.broadcast("heartbeat", heartbeat);
+            world.after(Duration.ofMillis(500), Runnable::run, this::beat);
+        }
+    }
+
+    void kill() {
+        sender.kill();
+    }
+}

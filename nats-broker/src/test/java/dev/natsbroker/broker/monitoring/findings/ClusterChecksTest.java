@@ -1,0 +1,39 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
+import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
+import dev.natsbroker.broker.monitoring.MonitoredBroker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterChecksTest {
+
+    @ParameterizedTest
+    @CsvSource({"2, PROBLEM", "3, WARNING"})
+    void shouldFindAServerThatIsTooOldAndNotCallItDown(int release, FindingSeverity severity) {
+        try (MonitoredBroker broker = MonitoredBroker.start()) {
+            Inspection inspection = new Inspection(broker.view(), "");
+            ClusterFigures cluster =
+                    ClusterFigures.unfounded(List.of(new OutdatedServer("old", new ReleaseNumber(release))));
+            AssetInventory inventory = new AssetInventory(Map.of(), Map.of(), List.of(), Map.of("old", Duration.ZERO));
+
+            new ClusterChecks(inspection, cluster, inventory).run();
+
+            assertThat(inspection.result())
+                    .filteredOn(finding -> finding.about().server().equals("old"))
+                    .singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.kind()).isEqualTo(FindingKind.SERVER_TOO_OLD);
+                        assertThat(finding.severity()).isEqualTo(severity);
+                        assertThat(finding.title()).isEqualTo("Server old runs release 0." + release);
+                        assertThat(finding.remedy()).contains("Stop all servers", "release by release");
+                    });
+        }
+    }
+}
