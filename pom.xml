@@ -199,6 +199,13 @@
       </dependency>
       <dependency>
         <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-spring</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
         <artifactId>nats-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

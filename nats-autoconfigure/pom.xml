@@ -145,6 +145,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-spring</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

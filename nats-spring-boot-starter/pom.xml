@@ -32,6 +32,12 @@
       <groupId>dev.natsbroker</groupId>
       <artifactId>nats-spring</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-spring</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- For the integration suite: what an application may have besides. -->
     <dependency>
       <groupId>dev.natsbroker</groupId>

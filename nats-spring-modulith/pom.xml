@@ -27,6 +27,12 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-spring</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- For the tests: an application with a registry of publications in a database. -->
     <dependency>
       <groupId>dev.natsbroker</groupId>

@@ -39,6 +39,12 @@
     </dependency>
     <dependency>
       <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-spring</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
       <artifactId>nats-spring-boot-starter</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

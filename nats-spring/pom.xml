@@ -196,6 +196,26 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
+      <!-- The tests of the other Spring modules wait, and reserve ports, in the same way. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>dev/natsbroker/spring/ReservedPort.class</include>
+                <include>dev/natsbroker/spring/Wait*.class</include>
+              </includes>
+              <!-- Maven resolves the dependencies of tests even if it skips them. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -1,11 +1,13 @@
 package dev.natsbroker.autoconfigure;
 
-import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.spring.ReservedPort;
+import dev.natsbroker.spring.Wait;
 import io.nats.client.Options;
 import java.nio.file.Files;
 import java.nio.file.Path;

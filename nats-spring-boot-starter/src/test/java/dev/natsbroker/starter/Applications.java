@@ -1,5 +1,6 @@
 package dev.natsbroker.starter;
 
+import dev.natsbroker.spring.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.builder.SpringApplicationBuilder;

@@ -1,6 +1,6 @@
 package dev.natsbroker.starter;
 
-import static dev.natsbroker.starter.Wait.await;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;

@@ -1,13 +1,14 @@
 package dev.natsbroker.starter;
 
-import static dev.natsbroker.starter.Wait.LIMIT;
-import static dev.natsbroker.starter.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.starter.OperatorKeys.User;
 import dev.natsbroker.test.NatsBrokerExtension;
 import io.nats.client.Connection;

@@ -1,7 +1,7 @@
 package dev.natsbroker.starter;
 
-import static dev.natsbroker.starter.Wait.LIMIT;
-import static dev.natsbroker.starter.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;

@@ -1,8 +1,9 @@
 package dev.natsbroker.starter;
 
-import static dev.natsbroker.starter.Wait.LIMIT;
-import static dev.natsbroker.starter.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 
+import dev.natsbroker.spring.ReservedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

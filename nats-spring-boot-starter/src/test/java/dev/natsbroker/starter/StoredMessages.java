@@ -1,6 +1,6 @@
 package dev.natsbroker.starter;
 
-import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.spring.core.JetStreamOperations;

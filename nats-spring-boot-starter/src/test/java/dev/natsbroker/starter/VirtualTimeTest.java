@@ -1,9 +1,10 @@
 package dev.natsbroker.starter;
 
-import static dev.natsbroker.starter.Wait.LIMIT;
-import static dev.natsbroker.starter.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.JetStreamOperations;

@@ -1,6 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
-import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;

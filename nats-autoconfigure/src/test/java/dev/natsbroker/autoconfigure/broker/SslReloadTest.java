@@ -1,7 +1,7 @@
 package dev.natsbroker.autoconfigure.broker;
 
-import static dev.natsbroker.autoconfigure.Wait.LIMIT;
-import static dev.natsbroker.autoconfigure.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;

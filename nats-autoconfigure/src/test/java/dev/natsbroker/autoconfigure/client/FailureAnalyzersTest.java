@@ -1,8 +1,8 @@
 package dev.natsbroker.autoconfigure.client;
 
-import static dev.natsbroker.autoconfigure.Wait.BRIEF;
-import static dev.natsbroker.autoconfigure.Wait.LIMIT;
-import static dev.natsbroker.autoconfigure.Wait.await;
+import static dev.natsbroker.spring.Wait.BRIEF;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;

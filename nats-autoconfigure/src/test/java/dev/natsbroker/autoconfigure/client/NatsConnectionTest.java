@@ -1,14 +1,14 @@
 package dev.natsbroker.autoconfigure.client;
 
-import static dev.natsbroker.autoconfigure.Wait.LIMIT;
-import static dev.natsbroker.autoconfigure.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
-import dev.natsbroker.autoconfigure.ReservedPort;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.spring.ReservedPort;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.event.NatsConnectionEvent;
 import dev.natsbroker.spring.event.NatsSlowConsumerEvent;

@@ -1,6 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
-import static dev.natsbroker.autoconfigure.Wait.await;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;

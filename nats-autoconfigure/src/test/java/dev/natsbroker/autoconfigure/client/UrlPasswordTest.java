@@ -1,16 +1,16 @@
 package dev.natsbroker.autoconfigure.client;
 
-import static dev.natsbroker.autoconfigure.Wait.await;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.natsbroker.autoconfigure.ClientFixture;
-import dev.natsbroker.autoconfigure.ReservedPort;
 import dev.natsbroker.autoconfigure.endpoint.NatsEndpoint;
 import dev.natsbroker.autoconfigure.endpoint.NatsEndpointAutoConfiguration;
 import dev.natsbroker.autoconfigure.health.NatsHealthContributorAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.spring.ReservedPort;
 import dev.natsbroker.spring.event.NatsConnectionEvent;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener.Events;

@@ -1,13 +1,13 @@
 package dev.natsbroker.autoconfigure.health;
 
-import static dev.natsbroker.autoconfigure.Wait.LIMIT;
-import static dev.natsbroker.autoconfigure.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
-import dev.natsbroker.autoconfigure.ReservedPort;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.spring.ReservedPort;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;

@@ -1,9 +1,10 @@
 package dev.natsbroker.spring.modulith;
 
-import static dev.natsbroker.spring.modulith.Wait.LIMIT;
-import static dev.natsbroker.spring.modulith.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;

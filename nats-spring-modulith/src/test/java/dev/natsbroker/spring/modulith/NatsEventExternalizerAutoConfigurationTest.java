@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.modulith;
 
-import static dev.natsbroker.spring.modulith.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;

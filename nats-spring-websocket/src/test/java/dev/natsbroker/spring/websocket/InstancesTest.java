@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.websocket;
 
-import static dev.natsbroker.spring.websocket.Wait.LIMIT;
-import static dev.natsbroker.spring.websocket.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,9 +1,10 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.cloud.stream.config.NatsBinderAutoConfiguration;
 import dev.natsbroker.spring.cloud.stream.config.NatsBinderConfiguration;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;

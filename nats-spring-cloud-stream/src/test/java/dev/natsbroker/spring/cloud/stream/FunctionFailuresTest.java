@@ -1,10 +1,11 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
-import static dev.natsbroker.spring.cloud.stream.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.test.EmbeddedNats;

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.client.NatsOptionsCustomizer;

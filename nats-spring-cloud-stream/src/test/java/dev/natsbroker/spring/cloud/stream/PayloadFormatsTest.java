@@ -1,10 +1,11 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.await;
+import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.StringValue;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConverters;

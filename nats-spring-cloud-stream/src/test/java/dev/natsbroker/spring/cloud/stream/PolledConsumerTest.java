@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.text;
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
-import static dev.natsbroker.spring.cloud.stream.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.consumer;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.next;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.producer;
-import static dev.natsbroker.spring.cloud.stream.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.cloud.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.test.EmbeddedNats;

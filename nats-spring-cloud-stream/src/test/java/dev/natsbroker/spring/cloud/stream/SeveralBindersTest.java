@@ -1,10 +1,11 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
-import static dev.natsbroker.spring.cloud.stream.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static io.micrometer.observation.tck.TestObservationRegistryAssert.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import io.micrometer.observation.tck.TestObservationRegistry;

@@ -1,11 +1,12 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.next;
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.test.EmbeddedNats;
 import java.util.HashSet;
 import java.util.Set;

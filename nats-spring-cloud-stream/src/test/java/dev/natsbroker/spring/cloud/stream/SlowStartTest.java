@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
-import static dev.natsbroker.spring.cloud.stream.Wait.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.test.EmbeddedNats;

@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.cloud.stream;
 
-import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
