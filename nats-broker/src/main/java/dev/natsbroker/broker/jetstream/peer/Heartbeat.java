@@ -37,6 +37,7 @@ public record Heartbeat(
 
     /** The topic on which heartbeats are broadcast. */
     public static final String TOPIC = "heartbeat";
+
     /** Whether a server stays. */
     public enum Presence {
         STAYING,

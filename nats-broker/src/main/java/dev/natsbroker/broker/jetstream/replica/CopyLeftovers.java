@@ -25,8 +25,10 @@ record CopyLeftovers(ReplicaFiles files) {
             disk.move(incoming, files.data());
             disk.syncDirectory(files.root());
         }
-        Folders.remove(disk, incoming);
-        Folders.remove(disk, files.root().resolve("outdated"));
+        if (disk.exists(files.data())) { // otherwise they may be all that is left of this replica
+            Folders.remove(disk, incoming);
+            Folders.remove(disk, files.root().resolve("outdated"));
+        }
     }
 
     /** Whether the files are marked as damaged; returns true only once. */

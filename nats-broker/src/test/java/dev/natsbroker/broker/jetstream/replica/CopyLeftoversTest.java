@@ -59,6 +59,16 @@ class CopyLeftoversTest {
     }
 
     @Test
+    void shouldRemoveNothingIfItsOwnFilesWereMovedAwayAndTheCopyHasLostItsManifest() throws IOException {
+        checkpoint("outdated", OWN);
+        Folders.make(disk, root.resolve("incoming").resolve("1"));
+
+        new CopyLeftovers(files).settle();
+
+        assertThat(disk.list(root)).containsExactlyInAnyOrder(root.resolve("outdated"), root.resolve("incoming"));
+    }
+
+    @Test
     void shouldRemoveTheFilesThatTheCopyHasReplaced() throws IOException {
         checkpoint("outdated", OWN);
         checkpoint("data", COPIED);
