@@ -120,7 +120,10 @@
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
     <argLine>${test.jit} ${test.gc}</argLine>
-    <!-- Tests that run for a minute or two end sooner without the optimizing compiler, and with the simplest collector. -->
+    <!--
+      Tests end sooner without the optimizing compiler, and with the simplest collector. The tests of the executable have that compiler,
+      and CI runs the engine's tests of threads and sockets a second time with it.
+    -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.gc>-XX:+UseSerialGC</test.gc>
   </properties>
@@ -703,7 +706,8 @@
       <properties>
         <excludedGroups/>
         <test.tier>full</test.tier>
-        <test.gc/>
+        <!-- These tests also wait: for elections, disks and other processes. -->
+        <forkCount>1.5C</forkCount>
         <test.kotlin.phase>process-test-classes</test.kotlin.phase>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>

@@ -258,14 +258,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <properties>
-        <!-- The server is tested with the compilers that it runs with. -->
-        <test.jit>-XX:+TieredCompilation</test.jit>
-      </properties>
-    </profile>
-  </profiles>
 </project>
