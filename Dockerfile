@@ -13,24 +13,28 @@ RUN mkdir /base && if [ "${BASE_IMAGE}" = scratch ]; then /make-base /base; fi
 
 FROM ${NODE_IMAGE} AS node
 
+# `--build-context build=FOLDER` replaces this stage: FOLDER/nats-server is then an unpacked archive with a runtime.
 FROM ${BUILD_IMAGE} AS build
 # Node.js builds the console, and is not part of the image.
 COPY --from=node /usr/local /opt/node
 ARG NPM_CONFIG_REGISTRY=https://registry.npmjs.org/
-# The startup caches to include: core for a single server, cluster for a member of a cluster, full for a quick first request to /actuator.
-ARG START_CACHES="core cluster"
 WORKDIR /source
 COPY . .
 RUN PATH=/opt/node/bin:$PATH mvn -B -ntp -DskipTests -Dmaven.test.skip=true -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
  && nats-broker-app/src/assembly/with-runtime --compress=zip-6 \
- && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server \
- && mv /nats-server/cache /caches && mkdir /nats-server/cache \
+ && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server
+
+FROM ${DEBIAN_IMAGE} AS server
+# The startup caches to include: core for a single server, cluster for a member of a cluster, full for a quick first request to /actuator.
+ARG START_CACHES="core cluster"
+COPY --from=build /nats-server /nats-server
+RUN mv /nats-server/cache /caches && mkdir /nats-server/cache \
  && for kind in ${START_CACHES}; do mv /caches/"$kind"-* /nats-server/cache/ || exit; done
 
 FROM ${BASE_IMAGE}
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 COPY --from=debian /base /
-COPY --from=build /nats-server /opt/nats-server
+COPY --from=server /nats-server /opt/nats-server
 COPY nats-broker-app/src/docker/entrypoint /opt/nats-server/bin/
 COPY nats-broker-app/src/docker/flags.conf /opt/nats-server/
 COPY nats-broker-app/src/docker/nats-server.conf /etc/nats/

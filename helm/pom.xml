@@ -26,6 +26,12 @@
       <artifactId>nats-broker</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-broker-spi</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Helm as a native library, loaded from its jar: nothing is installed and nothing downloaded when the tests run. -->
     <dependency>
       <groupId>com.marcnuri.helm-java</groupId>

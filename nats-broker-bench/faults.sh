@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A cluster of real servers under load and faults; see docs/reliability.md. Needs Linux, root, iproute2 and nftables.
 #   nats-broker-bench/faults.sh [--no-build] [--seed=N] [--seconds=300] [--servers=3|5] [--payload=BYTES] [--faults=NAME,NAME]
+# FAULTS_LAUNCHER names another launcher than that of this checkout.
 # Exits with 0 if all guarantees held, with 1 if not, with 2 for an invalid argument, and with 77 if this machine cannot run it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -32,7 +33,7 @@ folder=$(mktemp -d -t nats-faults-XXXXXX)
 status=0
 isolated "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData \
   -cp "nats-broker-bench/target/classes:$(cat nats-broker-bench/target/classpath)" \
-  dev.natsbroker.bench.faults.FaultRound "$PWD/nats-server" "$folder" "$@" || status=$?
+  dev.natsbroker.bench.faults.FaultRound "${FAULTS_LAUNCHER:-$PWD/nats-server}" "$folder" "$@" || status=$?
 if [[ $status == 1 ]]; then
   tail -n 30 "$folder"/*.log >&2 || true
   echo "faults: the logs, states and disks of the servers are in $folder" >&2

@@ -39,8 +39,12 @@ record Release(Map<String, Map<String, Object>> objects) {
         return at(object(key), path);
     }
 
+    Map<String, Object> statefulSet() {
+        return map(find("StatefulSet/nats", "spec"));
+    }
+
     Map<String, Object> pod() {
-        return map(find("StatefulSet/nats", "spec", "template", "spec"));
+        return map(at(statefulSet(), "template", "spec"));
     }
 
     Map<String, Object> container(String name) {
