@@ -97,7 +97,7 @@ record ClusterContext(
         clusterClock().after(delay, control(), task);
     }
 
-    /** A server that was last known to run release 0.3.0, or null. Callable from any thread. */
+    /** A server that was last known to run a release before 0.4.0, or null. Callable from any thread. */
     @Nullable
     String olderServer() {
         return catalog.olderServer(livePeers());

@@ -202,8 +202,7 @@ public final class ClusterNode {
 
     /** A replica that has just started needs all members quickly, to learn whether its disk is an old copy. They respond to a heartbeat. */
     private void greetUnheard() {
-        if (presence != Heartbeat.Presence.GONE
-                && !routedServers().stream().allMatch(server -> server.equals(self) || releases.isKnown(server))) {
+        if (presence != Heartbeat.Presence.GONE) {
             beatSoon();
         }
     }

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerReleases {
 
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+    /** A refused server makes this one unhealthy, which should end soon after it has stopped. */
+    private static final Duration REFUSED_SILENCE_MAX = Duration.ofSeconds(3);
+
+    /** Forgetting an admitted server cuts its logs off, which may work while its heartbeats are late. */
+    private static final Duration ADMITTED_SILENCE_MAX = Duration.ofMinutes(1);
 
     private record Heard(ReleaseNumber release, boolean isGone, long atNanos) {}
 
@@ -58,8 +62,8 @@ public final class PeerReleases {
     }
 
     /**
-     * Forgets the servers that have stopped, because they may come back with any release. One that has a route only sends no heartbeats, and
-     * its logs may work.
+     * Forgets the servers that have stopped, because they may come back with any release. A server that still has a route is kept: only its
+     * heartbeats may be late.
      *
      * @param routed the servers to which this one has routes
      */
@@ -70,7 +74,8 @@ public final class PeerReleases {
     }
 
     private boolean isRunning(Heard heard) {
-        return !heard.isGone && !clusterClock.hasPassed(clusterClock.scaled(SILENCE_MAX), heard.atNanos);
+        Duration silenceMax = heard.release.isRefused() ? REFUSED_SILENCE_MAX : ADMITTED_SILENCE_MAX;
+        return !heard.isGone && !clusterClock.hasPassed(clusterClock.scaled(silenceMax), heard.atNanos);
     }
 
     /** An earlier release still replicates with a server that this one refuses, and would pass this one's log entries on to it. */
@@ -81,11 +86,6 @@ public final class PeerReleases {
         servers.forEach((name, heard) ->
                 (needsOwn && heard.release.isBefore(ReleaseNumber.OWN) ? refused : admitted).add(name));
         gate.update(admitted, refused);
-    }
-
-    /** Whether the release of a server is known. */
-    public boolean isKnown(String server) {
-        return servers.containsKey(server);
     }
 
     /** Whether a server of a refused release runs. */

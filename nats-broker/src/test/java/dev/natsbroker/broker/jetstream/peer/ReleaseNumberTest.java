@@ -29,8 +29,9 @@ class ReleaseNumberTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false,false,false", "true,false,true", "true,true,false"})
-    void shouldWaitForAnOfflineServerOnlyIfItRanRelease3(boolean importsStores, boolean keepsMessages, boolean waits) {
+    @CsvSource({"false,false,true", "true,false,true", "true,true,false"})
+    void shouldWaitForAnOfflineServerOnlyIfItRanAReleaseBefore4(
+            boolean importsStores, boolean keepsMessages, boolean waits) {
         ServerProfile stored = new ServerProfile("store", "C", List.of(), 1, 1, importsStores, keepsMessages);
         LivePeers nobody = new LivePeers(new ClusterClock() {
             @Override
