@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # What each check begins with: it runs in the root of the repository, and says what it needs.
-# A check that lacks something installs it with CI=true as root, and fails if that fails. Otherwise it is skipped.
+# With CI=true and as root, a check installs what it lacks, and fails if that fails. Otherwise it only downloads into the cache, or is skipped.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -42,9 +42,14 @@ install_from_conda() {
   local prefix=$cache/$1
   shift
   command -v micromamba >/dev/null || return 1
-  echo "ci: installing $* into $prefix"
-  timeout 600 micromamba create -y -q -p "$prefix" -c conda-forge "$@" >/dev/null && return
-  rm -rf "$prefix"
+  mkdir -p "$cache"
+  (
+    flock 9 # a check in the background may want the same
+    [[ ! -f $prefix/installed ]] || exit 0
+    echo "ci: installing $* into $prefix"
+    rm -rf "$prefix"
+    timeout 600 micromamba create -y -q -p "$prefix" -c conda-forge "$@" >/dev/null && touch "$prefix/installed"
+  ) 9>"$prefix.lock" && return
   ! may_install || fail "$* could not be installed"
   return 1
 }
@@ -94,7 +99,9 @@ need_jdk17() {
 
 # Sets newest to a JDK of version $1 or later, or returns 1.
 provide_jdk() {
-  [[ -n $(find_jdk "$1" 999) ]] || { may_install && install_from_conda jdk openjdk=25; } || true
+  if [[ -z $(find_jdk "$1" 999) || $(find_jdk "$1" 999) == "$cache"/* ]] && may_install; then
+    install_from_conda jdk openjdk=25 || true
+  fi
   newest=$(find_jdk "$1" 999)
   [[ -n $newest ]]
 }

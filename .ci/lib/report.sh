@@ -7,7 +7,8 @@ run_check() {
   shift
   echo "ci: $name"
   touch "$results/$name.started"
-  { time CI_SKIPPED=$results/$name.skipped ".ci/check-$name" "$@" 2>&3 </dev/null || status=$?; } 3>&2 2>"$results/$name.time"
+  # In a subshell, or the processor time would include that of the checks that end in the background meanwhile.
+  (set +e; time CI_SKIPPED=$results/$name.skipped ".ci/check-$name" "$@" 2>&3 </dev/null) 3>&2 2>"$results/$name.time" || status=$?
   read -r took user system < <(tail -n 1 "$results/$name.time")
   # A program that a check runs may end with the same status as a check that is skipped.
   [[ $status != 77 || -s $results/$name.skipped ]] || status=1

@@ -5,11 +5,16 @@ version=$(sed -n '/<version>/{s/.*<version>\(.*\)<\/version>.*/\1/p;q}' pom.xml)
 # What the check archives leaves: the archive with a runtime, unpacked.
 packaged_server=nats-broker-app/target/with-runtime/nats-server-$version
 
-has_packaged_server() {
-  local file archives=("nats-broker-app/target/nats-server-$version"-linux-*.tar.gz)
-  for file in nats-server nats-broker-app/target/server/lib/*.jar; do
-    [[ ${archives[0]} -nt $file ]] || return 1
+# Whether a file is there, and no part of the server is newer.
+is_current() {
+  local part
+  for part in nats-server nats-broker-app/target/server/lib/*.jar; do
+    [[ -f $1 && ! $part -nt $1 ]] || return 1
   done
+}
+
+has_packaged_server() {
+  is_current "nats-broker-app/target/nats-server-$version"-linux-*.tar.gz
 }
 
 # The packaged server has its start caches, which take minutes to make. It is also what users run.
@@ -25,6 +30,7 @@ start_server() {
   await_ports "$folder"
 }
 
+# shellcheck disable=SC2034 # not every caller needs the port
 await_ports() {
   local file=$1/nats-server_$pid.ports
   for _ in {1..1200}; do
