@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -52,7 +53,7 @@ public final class LaneIntake implements BatchedOutput {
         this(lane, waitingMessagesMax, waitingBytesMax, onFailure, UnaryOperator.identity());
     }
 
-    /** Creates an intake whose {@code interceptor} is called once for each receiver and returns its replacement. */
+    /** Creates an intake whose {@code interceptor} returns the replacement of each receiver. */
     public LaneIntake(
             Lane lane,
             long waitingMessagesMax,
@@ -152,7 +153,7 @@ public final class LaneIntake implements BatchedOutput {
             if (subscription.isClosed()) {
                 return false;
             }
-            add(receiver, message, original.admit(message), batch);
+            add(receiverIn(batch), message, original.admit(message), batch);
             return true;
         }
 
@@ -160,10 +161,15 @@ public final class LaneIntake implements BatchedOutput {
         public void deliverTraced(
                 Message message, DeliveryBatch batch, boolean isOnly, Consumer<@Nullable StreamOutcome> outcome) {
             add(
-                    new TracedReceiver(original, isOnly ? null : receiver, outcome),
+                    new TracedReceiver(original, isOnly ? null : receiverIn(batch), outcome),
                     message,
                     isOnly || original.admit(message),
                     batch);
+        }
+
+        private LaneReceiver receiverIn(DeliveryBatch batch) {
+            SuccessorMarks marks = batch.marks();
+            return marks == null ? receiver : interceptor.apply(original.forMarked(marks));
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.lane;
 
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.StreamOutcome;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import org.jspecify.annotations.Nullable;
 
 /** Receives messages on a lane: a stream, a consumer's ack handler, or an API. */
@@ -13,6 +14,11 @@ public interface LaneReceiver {
 
     /** Receives {@code message}, a view that is valid during the call. Called on the lane. */
     void receive(Message message);
+
+    /** The receiver of a message that has {@code marks}. Called on the publisher's thread. */
+    default LaneReceiver forMarked(SuccessorMarks marks) {
+        return this;
+    }
 
     /** Handles a message that was rejected by {@link #admit} or a full backlog; its headers and payload are dropped. Called on the lane. */
     default void refused(Message message) {}

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.message;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The deliveries of one thread between two flushes. Tracks which receivers have buffered output, so that each is flushed once per read instead
@@ -19,6 +20,7 @@ public final class DeliveryBatch {
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
     private long stallNanos;
     private byte[] subjectSpace = new byte[256];
+    private @Nullable SuccessorMarks marks;
 
     /**
      * Creates the batch of the thread {@code index}; indexes are unique within a broker and start at 0.
@@ -99,6 +101,16 @@ public final class DeliveryBatch {
         long nanos = stallNanos;
         stallNanos = 0;
         return nanos;
+    }
+
+    /** The marks of the message that is being delivered, or null. */
+    public @Nullable SuccessorMarks marks() {
+        return marks;
+    }
+
+    /** Sets the marks for one delivery; null after it. */
+    public void marks(@Nullable SuccessorMarks ofMessage) {
+        marks = ofMessage;
     }
 
     /** A scratch buffer of at least {@code length} bytes for a receiver-specific subject; valid until the next call. */

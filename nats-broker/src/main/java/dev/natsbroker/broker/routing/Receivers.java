@@ -5,6 +5,7 @@ import dev.natsbroker.broker.account.ShadowSink;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Arrays;
@@ -44,13 +45,18 @@ final class Receivers {
         this.prefix = prefix;
         this.key = Arrays.copyOfRange(bytes, offset, offset + length);
         this.matches = matches;
-        this.local = all(matches, Subscription::isOfReceiver);
+        this.local = all(matches, subscription -> subscription.isOfReceiver() && !isOfSuccessor(subscription));
         this.imported = !all(matches, subscription -> !isOfImporter(subscription.sink()));
         MessageSink only = matches.plainCount() == 1 && matches.groupCount() == 0
                 ? matches.plain(0).sink()
                 : null;
         this.onlyLink = only instanceof LinkSink link ? link : null;
         this.onlyBridge = only instanceof AccountBridge bridge ? bridge : null;
+    }
+
+    private static boolean isOfSuccessor(Subscription subscription) {
+        byte[] queue = subscription.queue();
+        return queue != null && SuccessorMarks.isGroup(queue);
     }
 
     private static boolean all(Matches<Subscription> matches, Predicate<Subscription> condition) {
@@ -97,7 +103,7 @@ final class Receivers {
         return matches;
     }
 
-    /** Whether all receivers are in this account and on this server. */
+    /** Whether all receivers are in this account and on this server, and none needs {@link SuccessorMarks}. */
     boolean isLocal() {
         return local;
     }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SystemQueue;
 import dev.natsbroker.broker.trace.Trace;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +67,13 @@ final class RemoteDelivery {
         if (traced != null || tracer != null) { // storing a reference incurs a GC write barrier
             traced = tracer;
         }
+        SuccessorMarks marks = marksOf(message, matches, source);
         for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
-            offerPlain(message, matches.plain(i), source);
+            if (marks == null) {
+                offerPlain(message, matches.plain(i), source);
+            } else {
+                offerMarked(message, matches.plain(i), source, marks);
+            }
             batch.flushIfWide();
         }
 
@@ -75,7 +82,7 @@ final class RemoteDelivery {
                 offerToGroup(message, matches, g, source);
             }
         }
-        depart(message, source);
+        depart(message, source, marks);
         int takenHere = taken;
         return takenHere + cross(message, matches, source, tracer == null ? null : tracer.trace());
     }
@@ -108,6 +115,36 @@ final class RemoteDelivery {
             }
         }
         return takenThere;
+    }
+
+    /** The marks that a message has arrived with, and those of the successors that it is about to be sent to; null if there are none. */
+    private static @Nullable SuccessorMarks marksOf(
+            Message message, Matches<Subscription> matches, MessageSource source) {
+        SuccessorMarks marks = SuccessorMarks.of(source);
+        for (int g = 0, n = matches.groupCount(); g < n; g++) {
+            byte[] group = matches.queue(g);
+            if (SuccessorMarks.isGroup(group)
+                    && SuccessorMarks.areMadeHere(group, source)
+                    && reachesMember(message, matches, g, source)) {
+                marks = SuccessorMarks.adding(marks, group);
+            }
+        }
+        return marks;
+    }
+
+    private static boolean reachesMember(
+            Message message, Matches<Subscription> matches, int group, MessageSource source) {
+        return IntStream.range(0, OUT_OF_REACH)
+                .anyMatch(distance -> weightAt(distance, message, matches, group, source) > 0);
+    }
+
+    private void offerMarked(Message message, Subscription subscription, MessageSource source, SuccessorMarks marks) {
+        batch.marks(marks);
+        try {
+            offerPlain(message, subscription, source);
+        } finally {
+            batch.marks(null);
+        }
     }
 
     private void offerPlain(Message message, Subscription subscription, MessageSource source) {
@@ -262,10 +299,13 @@ final class RemoteDelivery {
     }
 
     /** Sends the message to each destination server. */
-    private void depart(Message message, MessageSource source) {
+    private void depart(Message message, MessageSource source, @Nullable SuccessorMarks marks) {
         for (int i = 0; i < used; i++) {
             Departure departure = departures.get(i);
             LinkSink link = departure.link;
+            if (marks != null) {
+                marks.addTo(departure.queues);
+            }
             if (link != null && forward(message, source, link, departure.queues)) {
                 taken++;
             }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.trace.Trace;
@@ -134,7 +135,9 @@ public final class Router {
         Receivers receivers =
                 matchCache.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = receivers.matches();
-        if (source.isForGroupsOnly() || (source == MessageSource.SERVICE_IMPORT && receivers.isImported())) {
+        if (source.isForGroupsOnly()
+                || (source == MessageSource.SERVICE_IMPORT && receivers.isImported())
+                || SuccessorMarks.of(source) != null) {
             return remote.deliver(message, matches, source, null);
         }
         if (!receivers.isLocal()) {

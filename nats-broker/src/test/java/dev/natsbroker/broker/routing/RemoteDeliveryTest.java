@@ -11,12 +11,15 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The shares of queue groups are those that nats-server 2.15.1 gives to clients, routes and leaf nodes. */
 class RemoteDeliveryTest {
@@ -223,6 +226,72 @@ class RemoteDeliveryTest {
         // then
         assertThat(taken).isZero();
         assertThat(leaf.received).isEmpty();
+    }
+
+    @Test
+    void shouldMarkEveryCopyOfAPublishThatIsSentToASuccessor() {
+        // given
+        String group = SuccessorMarks.group("id", true);
+        List<Boolean> areMarkedHere = new ArrayList<>();
+        subscribe(
+                (message, subscription, batch) ->
+                        areMarkedHere.add(batch.marks() != null && batch.marks().include(group)),
+                "a",
+                null,
+                1);
+        subscribe(leaf, "a", null, 1);
+        subscribe(receivers, "a", null, 1);
+        router.publish(message("a"), matchCache, publisher);
+
+        // when
+        subscribe(receivers, "a", group, 1);
+        router.publish(message("a"), matchCache, publisher);
+
+        // then
+        assertThat(areMarkedHere).containsExactly(false, true);
+        assertThat(leaf.received).containsExactly("a", "a $JS.SENT." + group);
+        assertThat(receivers.received).containsExactly("a", "a " + group + " $JS.SENT." + group);
+        assertThat(router.batch().marks()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CLIENT, false, false, true",
+        "GATEWAY, false, true, true",
+        "GATEWAY, false, false, false",
+        "LEAF, false, true, true",
+        "LEAF, false, false, false",
+        "LEAF, true, true, false",
+        "ROUTE, false, true, false"
+    })
+    void shouldMarkOnlyWhereTheCopiesForBothLeadersAreMade(
+            ConnectionKind from, boolean isHub, boolean isWithinCluster, boolean isMarked) {
+        // given
+        subscribe(leaf, "a", null, 1);
+        subscribe(client, "a", SuccessorMarks.group("id", isWithinCluster), 1);
+        MessageSource source = isHub
+                ? MessageSource.ofHub(new Link(from), new QueueNames())
+                : MessageSource.ofServer(from, null, new QueueNames());
+
+        // when
+        router.publish(message("a"), matchCache, source);
+
+        // then
+        assertThat(leaf.received).singleElement().matches(line -> line.contains("$JS.SENT.") == isMarked);
+    }
+
+    @Test
+    void shouldPassOnTheMarksWithWhichAPublishHasArrived() {
+        // given
+        subscribe(receivers, "a", null, 1);
+        QueueNames arrived = new QueueNames();
+        SuccessorMarks.adding(null, bytes("group")).addTo(arrived);
+
+        // when
+        router.publish(message("a"), matchCache, MessageSource.ofServer(ConnectionKind.GATEWAY, null, arrived));
+
+        // then
+        assertThat(receivers.received).containsExactly("a $JS.SENT.group");
     }
 
     private void publish(int count, MessageSource source) {

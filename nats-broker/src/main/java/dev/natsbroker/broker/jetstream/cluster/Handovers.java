@@ -3,9 +3,12 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.stream.PublishHandover;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   successor                                  every server
- *   subscribes ──────────── SUCCEED ─────────► if it holds publishes: waits for those in flight, and unsubscribes
+ *   subscribes ──────────── SUCCEED ─────────► if it holds publishes:
+ *   joins a group ◄──────── ASK_FOR_MARKS ──── leaves marked ones to the successor, waits for those in flight, and unsubscribes
  *   stores them ◄────────── INHERIT ──────────
  *   stores its own ◄─── response to SUCCEED ──
  * </pre>
@@ -57,9 +61,13 @@ final class Handovers {
     @SuppressWarnings("ArrayRecordComponent") // these records are never compared
     private record Inheritance(long number, byte[] publishes) {}
 
+    private record MarkRequest(long number, String group) {}
+
     private record Leader(Start start, PublishHandover handover) {}
 
     private static final Call<Start, Boolean> SUCCEED = new Call<>("succeed", Start.class, Boolean.class);
+    private static final Call<MarkRequest, Boolean> ASK_FOR_MARKS =
+            new Call<>("ask-for-marks", MarkRequest.class, Boolean.class);
     private static final Call<Inheritance, Boolean> INHERIT = new Call<>("inherit", Inheritance.class, Boolean.class);
 
     private static final long NO_TERM = -1;
@@ -99,6 +107,7 @@ final class Handovers {
     void start() {
         cluster.hosting().coordinateHandoversBy(StreamCoordinator::new);
         cluster.answer(SUCCEED, this::giveWayTo);
+        cluster.answer(ASK_FOR_MARKS, this::askForMarks);
         cluster.answer(INHERIT, this::inherit);
     }
 
@@ -148,6 +157,11 @@ final class Handovers {
                 || last.leads().containsKey(stream.assignment().group());
     }
 
+    private CompletableFuture<Boolean> askForMarks(MarkRequest request) {
+        PublishHandover handover = inheriting.get(request.number);
+        return handover == null ? CompletableFuture.completedFuture(false) : handover.askForMarks(request.group);
+    }
+
     private CompletableFuture<Boolean> inherit(Inheritance inheritance) {
         PublishHandover handover = inheriting.remove(inheritance.number);
         if (handover == null) {
@@ -177,23 +191,46 @@ final class Handovers {
         review(List.of(key));
     }
 
-    /** A leader that was paused may hear from its successor before it knows that it is deposed. */
+    /** A leader that was paused may hear from its successor before it knows that it is deposed, and one that has led briefly before it has inherited. */
     private CompletableFuture<Boolean> giveWayTo(Start successor) {
-        return cluster.attempts()
-                .await(TIMEOUT, () -> successor.server.equals(cluster.self()) || !running.containsKey(successor.stream))
-                .thenCompose(hasStopped -> {
-                    Leader stopped = holding.get(successor.stream);
-                    if (stopped == null
-                            || stopped.start.equals(successor)
-                            || !stopped.start.created.equals(successor.created)) {
-                        return CompletableFuture.completedFuture(false);
-                    }
-                    holding.remove(successor.stream);
-                    handingOver++;
-                    return drained()
-                            .thenCompose(done -> handOver(stopped, successor))
-                            .whenComplete((areInherited, failure) -> handingOver--);
-                });
+        return cluster.attempts().await(TIMEOUT, () -> isReadyFor(successor)).thenCompose(hasStopped -> {
+            Leader stopped = holding.get(successor.stream);
+            if (stopped == null
+                    || stopped.start.equals(successor)
+                    || !stopped.start.created.equals(successor.created)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            holding.remove(successor.stream);
+            handingOver++;
+            return haveMarked(stopped, successor)
+                    .thenCompose(areMarked -> drained())
+                    .thenCompose(done -> handOver(stopped, successor))
+                    .whenComplete((areInherited, failure) -> handingOver--);
+        });
+    }
+
+    private boolean isReadyFor(Start successor) {
+        Leader stopped = holding.get(successor.stream);
+        boolean hasStopped = successor.server.equals(cluster.self()) || !running.containsKey(successor.stream);
+        return hasStopped
+                && (stopped == null
+                        || stopped.start.equals(successor)
+                        || !inheriting.containsKey(stopped.start.number));
+    }
+
+    /** Never fails: a successor of release 0.4.0 rejects the request, and inherits all publishes. */
+    private CompletableFuture<Boolean> haveMarked(Leader stopped, Start successor) {
+        String id = ShortHash.of(successor.server + ' ' + successor.number);
+        String group = SuccessorMarks.group(id, clusterOf(successor.server).equals(clusterOf(cluster.self())));
+        return cluster.onControl(stopped.handover.leaveTo(group))
+                .thenCompose(
+                        done -> cluster.ask(successor.server, ASK_FOR_MARKS, new MarkRequest(successor.number, group)))
+                .exceptionally(failure -> false);
+    }
+
+    private String clusterOf(String server) {
+        ServerRecord known = cluster.catalog().servers().get(server);
+        return known == null ? "" : known.profile().cluster();
     }
 
     /** The streams of a group change their leader together, and share a drain that starts after they have asked for it. */

@@ -40,6 +40,7 @@ final class AccountOnLane implements StreamHost {
             Supplier<@Nullable String> olderServer) {}
 
     private static final byte[] SID = {'0'};
+    private static final MessageSink NO_RECEIVER = (message, subscription, batch) -> false;
 
     private final JetStreamSetup setup;
     private final Account account;
@@ -134,6 +135,13 @@ final class AccountOnLane implements StreamHost {
         if (isReplicated()) {
             served.add(subscription, receiver);
         }
+        return subscription;
+    }
+
+    @Override
+    public Subscription announce(String subject, String queue) {
+        Subscription subscription = new Subscription(NO_RECEIVER, bytes(subject), bytes(queue), SID);
+        account.interest().add(subscription);
         return subscription;
     }
 

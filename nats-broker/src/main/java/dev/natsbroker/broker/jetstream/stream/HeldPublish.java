@@ -20,7 +20,8 @@ final class HeldPublish {
     /** The approximate memory of the objects that hold one publish. */
     private static final int OVERHEAD_BYTES = 48;
 
-    private static final Pattern TRACE_HEADER = Pattern.compile("(?i)\r\n(nats-trace-|traceparent:)");
+    /** Each server that a traced message passes changes these. */
+    private static final Pattern HEADER_OF_HOP = Pattern.compile("\r\nNats-Trace-[^\r]*");
 
     private final byte[] bytes;
 
@@ -29,28 +30,32 @@ final class HeldPublish {
     }
 
     static HeldPublish of(Message message) {
-        return of(message, 0);
+        int headers = message.headersLength();
+        return of(message, ByteBuffer.wrap(message.buffer(), message.bodyOffset(), headers));
     }
 
-    private static HeldPublish of(Message message, int omittedHeaders) {
-        int body = message.bodyLength() - omittedHeaders;
+    private static HeldPublish of(Message message, ByteBuffer headers) {
+        int payload = message.bodyLength() - message.headersLength();
+        int body = headers.remaining() + payload;
         return new HeldPublish(
                 ByteBuffer.allocate(LENGTHS_BYTES + message.subjectLength() + message.replyLength() + body)
                         .putInt(message.subjectLength())
                         .putInt(message.replyLength())
-                        .putInt(message.headersLength() - omittedHeaders)
+                        .putInt(headers.remaining())
                         .putInt(body)
                         .put(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
                         .put(message.buffer(), message.replyOffset(), message.replyLength())
-                        .put(message.buffer(), message.bodyOffset() + omittedHeaders, body)
+                        .put(headers)
+                        .put(message.buffer(), message.bodyOffset() + message.headersLength(), payload)
                         .array());
     }
 
-    /** What is equal in all copies of a publish, on whichever server: each hop changes the headers of a traced message. */
-    static ByteBuffer identityOf(Message message) {
+    /** What is equal in all copies of a publish, on whichever server. */
+    static ByteBuffer contentOf(Message message) {
         String headers = new String(
                 message.buffer(), message.bodyOffset(), message.headersLength(), StandardCharsets.ISO_8859_1);
-        return ByteBuffer.wrap(of(message, TRACE_HEADER.matcher(headers).find() ? headers.length() : 0).bytes);
+        String unchanged = HEADER_OF_HOP.matcher(headers).replaceAll("");
+        return ByteBuffer.wrap(of(message, StandardCharsets.ISO_8859_1.encode(unchanged)).bytes);
     }
 
     static byte[] encode(List<HeldPublish> publishes) {

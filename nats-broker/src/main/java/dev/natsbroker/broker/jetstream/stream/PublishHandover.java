@@ -4,12 +4,15 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the publishes to a stream from one of its leaders to the next. A leader that has stopped stays subscribed until its successor is, and
- * holds what arrives. The successor stores those publishes before its own. While both are subscribed, both get each publish, so the successor
- * drops its copies of what it has inherited.
+ * holds what arrives. The successor stores those publishes before its own.
+ *
+ * <p>While both are subscribed, both get each publish. Those with the successor's {@linkplain SuccessorMarks mark} are the successor's alone. One
+ * without it was sent before the predecessor unsubscribed, so the successor inherits it, and drops its own copy. The content only tells which of
+ * the inherited publishes that is a copy of.
  *
  * <pre>
  *   INHERITING ──► DEDUPLICATING ──► SERVING ──► HOLDING ──► HANDED_OVER
@@ -61,19 +67,27 @@ public final class PublishHandover {
         ENDED
     }
 
+    private record Held(HeldPublish publish, @Nullable SuccessorMarks marks) {}
+
+    /** The queue group by which this leader has asked for marks. */
+    private record OwnGroup(String name, SubjectSubscriptions subscriptions) {}
+
     private final StreamContext context;
     private final StreamCommit commit;
     private final Consumer<Message> receiver;
-    private final List<HeldPublish> held = new ArrayList<>(0);
+    private final List<Held> held = new ArrayList<>(0);
     private final long startSequence;
 
     /** How many copies of each inherited publish have not arrived here. */
     private Map<ByteBuffer, Integer> inherited = new HashMap<>();
 
+    private @Nullable OwnGroup ownGroup;
+    private @Nullable String groupOfSuccessor;
     private @Nullable Coordinator coordinator;
     private Runnable unsubscribe = () -> {};
     private Phase phase = Phase.SERVING;
     private boolean hasStarted;
+    private boolean hasOpened;
 
     /** @param receiver stores a publish, or rejects it if the stream has stopped */
     PublishHandover(StreamContext context, StreamCommit commit, Consumer<Message> receiver) {
@@ -101,19 +115,22 @@ public final class PublishHandover {
         return phase == Phase.SERVING;
     }
 
-    void receive(Message message) {
-        if (isInherited(message)) {
-            return;
+    void receive(Message message, @Nullable SuccessorMarks marks) {
+        if (!isLeftToSuccessor(marks) && !isInherited(message, marks)) {
+            take(message, marks);
         }
+    }
+
+    private void take(Message message, @Nullable SuccessorMarks marks) {
         switch (phase) {
             case INHERITING -> {
-                if (!hold(message)) {
-                    storeHeld();
+                if (!hold(message, marks)) {
+                    openWith(List.of());
                     receiver.accept(message);
                 }
             }
             case HOLDING -> {
-                if (!hold(message)) {
+                if (!hold(message, marks)) {
                     reject(message);
                 }
             }
@@ -122,90 +139,137 @@ public final class PublishHandover {
         }
     }
 
-    private boolean hold(Message message) {
+    private boolean hold(Message message, @Nullable SuccessorMarks marks) {
         HeldPublish copy = HeldPublish.of(message);
-        return coordinator != null && coordinator.reserve(copy.memoryBytes()) && held.add(copy);
+        return coordinator != null && coordinator.reserve(copy.memoryBytes()) && held.add(new Held(copy, marks));
     }
 
-    private List<HeldPublish> takeHeld() {
-        List<HeldPublish> taken = List.copyOf(held);
+    private List<Held> takeHeld() {
+        List<Held> taken = List.copyOf(held);
         held.clear();
         if (coordinator != null) {
-            coordinator.free(taken.stream().mapToInt(HeldPublish::memoryBytes).sum());
+            coordinator.free(
+                    taken.stream().mapToInt(each -> each.publish.memoryBytes()).sum());
         }
         return taken;
     }
 
     // ---- as the successor ----
 
-    /** Stores what a predecessor has {@linkplain #handOver handed over}; returns false if later publishes have been stored already. */
+    /** Has the publishes that are sent here marked, by joining {@code group}; completes when it has, with false if it no longer inherits. */
+    public CompletableFuture<Boolean> askForMarks(String group) {
+        return ask(() -> joinGroup(group)).thenCompose(joined -> joined);
+    }
+
+    private CompletableFuture<Boolean> joinGroup(String group) {
+        if (!mayInherit()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        if (ownGroup == null) {
+            ownGroup = new OwnGroup(
+                    group,
+                    new SubjectSubscriptions(context, subject -> context.host().announce(subject, group)));
+            ownGroup.subscriptions.listenTo(new LinkedHashSet<>(context.config().subjects()));
+        }
+        return ownGroup.subscriptions.listening().thenApply(done -> true);
+    }
+
+    private void leaveGroup() {
+        if (ownGroup != null) {
+            ownGroup.subscriptions.listenTo(Set.of());
+            ownGroup = null;
+        }
+    }
+
+    /** Takes what a predecessor has {@linkplain #handOver handed over}; returns false if later publishes have been stored already. */
     public CompletableFuture<Boolean> inherit(byte[] publishes) {
-        return ask(() -> {
-            if (phase != Phase.INHERITING) {
-                return false;
-            }
-            for (HeldPublish publish : HeldPublish.decode(publishes)) {
-                inherited.merge(HeldPublish.identityOf(publish.view()), 1, Integer::sum);
-                store(publish.view());
-            }
-            storeHeld();
-            return true;
-        });
+        return ask(() -> openWith(HeldPublish.decode(publishes)));
     }
 
     /** Stops waiting for predecessors. */
     public void open() {
-        execute(() -> {
-            if (phase == Phase.INHERITING) {
-                storeHeld();
-            }
-        });
+        execute(() -> openWith(List.of()));
     }
 
-    private void storeHeld() {
-        phase = inherited.isEmpty() ? Phase.SERVING : Phase.DEDUPLICATING;
-        takeHeld().stream()
-                .map(HeldPublish::view)
-                .filter(message -> !isInherited(message))
-                .forEach(this::store);
+    /** Puts {@code earlier} before its own publishes. A leader that has stopped meanwhile holds them all for the next. */
+    private boolean openWith(List<HeldPublish> earlier) {
+        if (!mayInherit()) {
+            return false;
+        }
+        hasOpened = true;
+        if (phase == Phase.INHERITING) {
+            phase = earlier.isEmpty() ? Phase.SERVING : Phase.DEDUPLICATING;
+        }
+        List<Held> own = takeHeld();
+        for (HeldPublish publish : earlier) {
+            inherited.merge(HeldPublish.contentOf(publish.view()), 1, Integer::sum);
+            runSafely(() -> take(publish.view(), null));
+        }
+        own.forEach(each -> runSafely(() -> receive(each.publish.view(), each.marks)));
+        if (inherited.isEmpty()) {
+            stopDeduplicating();
+        }
+        return true;
     }
 
-    private void store(Message message) {
-        context.services().lane().runSafely(() -> receiver.accept(message));
+    private boolean mayInherit() {
+        return !hasOpened && (phase == Phase.INHERITING || phase == Phase.HOLDING);
+    }
+
+    private void runSafely(Runnable task) {
+        context.services().lane().runSafely(task);
     }
 
     /** Whether {@code message} is this server's own copy of an inherited publish, of which there is one for each. */
-    private boolean isInherited(Message message) {
-        if (inherited.isEmpty()) {
+    private boolean isInherited(Message message, @Nullable SuccessorMarks marks) {
+        if (inherited.isEmpty() || (marks != null && ownGroup != null && marks.include(ownGroup.name))) {
             return false;
         }
-        ByteBuffer identity = HeldPublish.identityOf(message);
-        boolean isInherited = inherited.containsKey(identity);
-        inherited.computeIfPresent(identity, (same, copies) -> copies == 1 ? null : copies - 1);
+        ByteBuffer content = HeldPublish.contentOf(message);
+        boolean isInherited = inherited.containsKey(content);
+        inherited.computeIfPresent(content, (same, copies) -> copies == 1 ? null : copies - 1);
         return isInherited;
     }
 
     /** Called when no copy of an inherited publish can be in flight any more. */
     public void forgetInherited() {
-        execute(() -> {
-            inherited = new HashMap<>();
-            phase = phase == Phase.DEDUPLICATING ? Phase.SERVING : phase;
-        });
+        execute(this::stopDeduplicating);
+    }
+
+    private void stopDeduplicating() {
+        inherited = new HashMap<>();
+        leaveGroup();
+        phase = phase == Phase.DEDUPLICATING ? Phase.SERVING : phase;
     }
 
     // ---- as the predecessor ----
 
     /** Called when the stream has stopped. {@code unsubscribing} runs now, or when the publishes have been handed over. */
     void stop(boolean isDeleted, Runnable unsubscribing) {
-        unsubscribe = unsubscribing;
+        unsubscribe = () -> {
+            leaveGroup(); // first, because a mark says that this leader gets the publish
+            unsubscribing.run();
+        };
         if (hasStarted && coordinator != null && coordinator.stopped(this, isDeleted)) {
             phase = Phase.HOLDING;
             commit.deferFailures();
         } else {
             phase = Phase.ENDED;
             unsubscribe.run();
-            takeHeld().forEach(publish -> receiver.accept(publish.view()));
+            takeHeld().forEach(each -> receiver.accept(each.publish.view()));
         }
+    }
+
+    /** Leaves the publishes that are marked for {@code group} to the successor, which is about to join it. */
+    public CompletableFuture<Boolean> leaveTo(String group) {
+        return ask(() -> {
+            groupOfSuccessor = group;
+            return true;
+        });
+    }
+
+    boolean isLeftToSuccessor(@Nullable SuccessorMarks marks) {
+        return marks != null && marks.include(groupOfSuccessor);
     }
 
     /**
@@ -228,7 +292,8 @@ public final class PublishHandover {
                 return Optional.empty();
             }
             commit.committedElsewhere(lastSequence);
-            return Optional.of(HeldPublish.encode(held));
+            return Optional.of(
+                    HeldPublish.encode(held.stream().map(Held::publish).toList()));
         });
     }
 
@@ -245,9 +310,9 @@ public final class PublishHandover {
                 unsubscribe.run();
             }
             commit.rejectDeferred();
-            List<HeldPublish> left = takeHeld();
+            List<Held> left = takeHeld();
             if (!areInherited) {
-                left.forEach(publish -> reject(publish.view()));
+                left.forEach(each -> reject(each.publish.view()));
             }
             return true;
         });

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.StreamOutcome;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +61,25 @@ final class PublishReceiver implements LaneReceiver {
         if (handover.isServing()) {
             store(message);
         } else {
-            handover.receive(message);
+            handover.receive(message, null);
         }
+    }
+
+    @Override
+    public LaneReceiver forMarked(SuccessorMarks marks) {
+        return new LaneReceiver() {
+            @Override
+            public void receive(Message message) {
+                handover.receive(message, marks);
+            }
+
+            @Override
+            public void refused(Message message) {
+                if (!handover.isLeftToSuccessor(marks)) {
+                    PublishReceiver.this.refused(message);
+                }
+            }
+        };
     }
 
     PublishHandover handover() {

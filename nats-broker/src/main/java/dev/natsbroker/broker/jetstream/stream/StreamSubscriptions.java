@@ -7,11 +7,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Subscription;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -19,26 +15,23 @@ import java.util.function.UnaryOperator;
 /** The subscriptions of a stream: its subjects, and Direct Get if it serves that. Owned by the lane. */
 final class StreamSubscriptions {
 
-    /** The cost of a subscription, in the units of {@link dev.natsbroker.broker.jetstream.store.IncrementalTask#step}. */
-    private static final int COST = 4;
-
     private final StreamContext context;
     private final LaneReceiver receiver;
     private final DirectSubscriptions direct;
-    private final Map<String, Subscription> subjects = new LinkedHashMap<>();
-    private CompletableFuture<Void> listening = CompletableFuture.completedFuture(null);
+    private final SubjectSubscriptions subjects;
     private boolean answersForOrigin;
 
     StreamSubscriptions(StreamContext context, LaneReceiver receiver, CommitState commits) {
         this.context = context;
         this.receiver = receiver;
+        this.subjects = new SubjectSubscriptions(context, this::subscribe);
         this.direct = new DirectSubscriptions(context, commits, UnaryOperator.identity());
     }
 
     /** Subscribes and unsubscribes according to the configuration. */
     void update() {
         StreamConfig config = context.config();
-        listenTo(MigrationMark.isOn(config) ? Set.of() : new LinkedHashSet<>(config.subjects()));
+        subjects.listenTo(MigrationMark.isOn(config) ? Set.of() : new LinkedHashSet<>(config.subjects()));
         Set<String> wantedDirect = new LinkedHashSet<>();
         if (config.allowDirect()) {
             wantedDirect.add(config.name());
@@ -54,37 +47,7 @@ final class StreamSubscriptions {
 
     /** Completes when the last update has been applied. */
     CompletableFuture<Void> listening() {
-        return listening;
-    }
-
-    /** Subscribes in steps, because there may be tens of thousands of subjects. */
-    private void listenTo(Set<String> wanted) {
-        Queue<String> changes = new ArrayDeque<>();
-        subjects.keySet().stream().filter(subject -> !wanted.contains(subject)).forEach(changes::add);
-        wanted.stream().filter(subject -> !subjects.containsKey(subject)).forEach(changes::add);
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        listening = done;
-        context.services().work().begin(work -> {
-            int left = work;
-            while (left > 0 && listening == done && !changes.isEmpty()) { // a later update replaces this one
-                change(changes.remove());
-                left -= COST;
-            }
-            if (left > 0) {
-                done.complete(null);
-            }
-            return Math.max(0, left);
-        });
-    }
-
-    /** Subscribes to a subject, or unsubscribes if it is subscribed. */
-    private void change(String subject) {
-        Subscription present = subjects.remove(subject);
-        if (present == null) {
-            subjects.put(subject, subscribe(subject));
-        } else {
-            context.host().unsubscribe(present);
-        }
+        return subjects.listening();
     }
 
     /** Where all servers take part in a {@link PublishHandover}, they keep sending publishes during a leadership transfer. */
@@ -108,7 +71,7 @@ final class StreamSubscriptions {
 
     /** Unsubscribes from the stream's subjects. */
     void closeSubjects() {
-        listenTo(Set.of());
+        subjects.listenTo(Set.of());
     }
 
     /** Stops serving Direct Get. */

@@ -67,6 +67,11 @@ final class TestHost implements StreamHost {
     }
 
     @Override
+    public Subscription announce(String subject, String queue) {
+        return subscribe(subject, queue, message -> {});
+    }
+
+    @Override
     public void unsubscribe(Subscription subscription) {
         core.interest().remove(subscription);
     }

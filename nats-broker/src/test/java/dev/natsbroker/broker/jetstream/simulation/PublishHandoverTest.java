@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client publishes numbers without message ids and never retries, while the stream changes its leader. Only even ones have a reply subject. */
 @Tag("full")
@@ -58,6 +60,46 @@ class PublishHandoverTest {
         assertAllStoredInOrder();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"step-down", "shutdown", "pause"})
+    void shouldStoreEachOfManyEqualPublishes(String change) {
+        switch (change) {
+            case "step-down" -> client.order("STREAM.LEADER.STEPDOWN.s", "");
+            case "shutdown" -> leader.stop();
+            default -> {
+                world.runFor(Duration.ofSeconds(1));
+                leader.pause(Duration.ofMillis(1_500).toNanos());
+                log.endTerm(Duration.ofSeconds(1));
+            }
+        }
+
+        for (int i = 0; i < 300; i++) {
+            client.publish("s", "", "0");
+            world.runFor(INTERVAL);
+        }
+
+        assertThat(leaderName()).isNotEqualTo(leader.name);
+        assertThat(stored()).filteredOn(number -> number == 0).hasSize(300);
+    }
+
+    @Test
+    void shouldStoreAllInOrderIfTheSuccessorStepsDownBeforeItHasInherited() {
+        List<String> others = world.servers.keySet().stream()
+                .filter(name -> !name.equals(leader.name))
+                .toList();
+        client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + others.get(0) + "'}}");
+        while (!world.servers.get(others.get(0)).listensTo("s")) {
+            publishFor(INTERVAL);
+        }
+
+        leader.pause(Duration.ofMillis(800).toNanos());
+        client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + others.get(1) + "'}}");
+        publishFor(Duration.ofSeconds(2));
+
+        assertThat(leaderName()).isEqualTo(others.get(1));
+        assertAllStoredInOrder();
+    }
+
     @Test
     void shouldStoreAllInOrderWhileTheLeaderShutsDown() {
         leader.stop();
@@ -99,7 +141,7 @@ class PublishHandoverTest {
         for (int election = 0; election < 6; election++) {
             world.commitDelay = Duration.ofMillis(100);
             publishFor(Duration.ofMillis(300));
-            log.endTerm();
+            log.endTerm(Duration.ofMillis(election % 2 == 0 ? 0 : 200 * election));
             world.commitDelay = Duration.ZERO;
             publishFor(Duration.ofMillis(300));
             world.runFor(Duration.ofSeconds(3));

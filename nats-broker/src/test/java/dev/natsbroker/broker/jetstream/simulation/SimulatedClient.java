@@ -2,8 +2,11 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.jetstream.engine.FaultyServers;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.QueueNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,10 +124,14 @@ final class SimulatedClient {
         return inbox;
     }
 
-    /** Publishes to all servers, with a reply subject of the caller's choice. */
+    /** Publishes to all servers as over routes, with a reply subject of the caller's choice. */
     void publish(String subject, String inbox, String body) {
         OutboundMessage message = request(subject, inbox, List.of(), body);
-        world.servers.values().stream().filter(SimulatedServer::isAlive).forEach(server -> server.publish(message));
+        List<SimulatedServer> alive =
+                world.servers.values().stream().filter(SimulatedServer::isAlive).toList();
+        QueueNames marks = new QueueNames();
+        alive.forEach(server -> server.addMarksFor(subject, marks));
+        alive.forEach(server -> server.publish(message, MessageSource.ofServer(ConnectionKind.ROUTE, null, marks)));
     }
 
     private static OutboundMessage request(String subject, String inbox, List<String> headers, String body) {

@@ -38,7 +38,9 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.operation.OperationStatus;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.Parts;
@@ -48,6 +50,7 @@ import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Matches;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -351,9 +354,24 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return new RouterPublishers(ofClient).of(account).hasInterest(bytes, 0, bytes.length);
     }
 
+    /** Adds the marks that another server gives a publish which it sends here. */
+    void addMarksFor(String subject, QueueNames marks) {
+        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
+        Matches<Subscription> matches = account.interest().match(bytes, 0, bytes.length);
+        for (int group = 0; group < matches.groupCount(); group++) {
+            if (SuccessorMarks.isGroup(matches.queue(group))) {
+                SuccessorMarks.adding(null, matches.queue(group)).addTo(marks);
+            }
+        }
+    }
+
     void publish(OutboundMessage message) {
+        publish(message, MessageSource.SYSTEM);
+    }
+
+    void publish(OutboundMessage message, MessageSource source) {
         isReceiving = true;
-        ofClient.publish(message.view(), ofClient.cacheOf(account), MessageSource.SYSTEM);
+        ofClient.publish(message.view(), ofClient.cacheOf(account), source);
         isReceiving = false;
         ofClient.batch().flush();
     }

@@ -284,6 +284,11 @@ public final class LaneFixture implements AutoCloseable {
         }
 
         @Override
+        public Subscription announce(String subject, String queue) {
+            return subscribe(subject, queue, message -> {});
+        }
+
+        @Override
         public void unsubscribe(Subscription subscription) {
             account.interest().remove(subscription);
         }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,11 @@ public final class StreamQuantum {
         @Override
         public void receive(Message message) {
             StreamQuantum.this.receive(receiver, message);
+        }
+
+        @Override
+        public LaneReceiver forMarked(SuccessorMarks marks) {
+            return new Gate(receiver.forMarked(marks));
         }
 
         @Override

@@ -44,6 +44,9 @@ public interface StreamHost {
         return subscribe(subject, queue, receiver);
     }
 
+    /** Joins a queue group for the sake of the other servers, which learn of it. No message is received. */
+    Subscription announce(String subject, String queue);
+
     /** Wraps a receiver that stores its messages, so that it is throttled to the stream's share of its log. */
     default LaneReceiver withinShare(LaneReceiver receiver) {
         return receiver;
