@@ -27,6 +27,7 @@ public final class Account {
     private final RemoteConnections elsewhere = new RemoteConnections();
     private final LeafNodeCount leafNodes = new LeafNodeCount();
     private final AccountTraffic traffic = new AccountTraffic();
+    private final CapturedSubjects captured = new CapturedSubjects();
     private final RateLimiters rateLimiters = new RateLimiters();
     private final AtomicReference<@Nullable Interest> awaited = new AtomicReference<>();
     private volatile @Nullable VerifiedSubjects verified;
@@ -68,6 +69,11 @@ public final class Account {
     /** False if nothing has ever been {@linkplain #awaited awaited}, which then takes no memory. */
     public boolean hasAwaited() {
         return awaited.get() != null;
+    }
+
+    /** The subjects whose messages a stream stores, or a service import forwards. */
+    public CapturedSubjects captured() {
+        return captured;
     }
 
     /** The connection limits of the account. */

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/authorization">Authorization</a>
  */
 public final class Permissions {
+    /** Allows nothing. */
+    public static final Permissions NONE =
+            new Permissions(new PermissionOptions(SubjectRules.deny(">"), SubjectRules.deny(">"), null));
+
     private final PermissionOptions options;
     private final @Nullable SubjectFilters publishAllow;
     private final SubjectFilters publishDeny;
@@ -93,6 +99,32 @@ public final class Permissions {
     /** Whether the user may subscribe to this literal subject, without a queue. */
     public boolean maySubscribeTo(byte[] b, int off, int len) {
         return (subscribeAllow == null || subscribeAllow.matches(b, off, len)) && !isDenied(b, off, len, null);
+    }
+
+    /** Whether the user may publish to every subject that matches a valid filter. */
+    public boolean mayPublishToAll(byte[] filter) {
+        return (publishAllow == null || publishAllow.covers(filter)) && !deniesPublishing(filter);
+    }
+
+    /** Whether the deny list for publishing has any subject that matches a valid filter. */
+    public boolean deniesPublishing(byte[] filter) {
+        return publishDeny.collides(filter, null);
+    }
+
+    /** Whether the user may update every stream, in this domain or in one that the allow list names. */
+    public boolean managesStreams() {
+        Stream<String> domains = Objects.requireNonNullElse(options.publish().allow(), List.<String>of()).stream()
+                .filter(entry -> Subjects.covers("$JS.*.API.>", entry))
+                .map(entry -> entry.split("\\.", -1)[1]);
+        return Stream.concat(Stream.of("$JS"), domains.map("$JS."::concat))
+                .map(prefix -> (prefix + ".API.STREAM.UPDATE.*").getBytes(StandardCharsets.UTF_8))
+                .anyMatch(this::mayPublishToAll);
+    }
+
+    /** Whether the user may subscribe to every subject that matches a valid filter, if only in some queue group. */
+    public boolean maySubscribeToAll(byte[] filter) {
+        return (subscribeAllow == null || subscribeAllow.coversInSomeQueue(filter))
+                && !subscribeDeny.collides(filter, null);
     }
 
     /** Whether the user may subscribe to every subject. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,11 @@ final class SubjectFilters {
             }
         }
         return false;
+    }
+
+    /** Whether an entry covers the whole subscription, for whichever queue. */
+    boolean coversInSomeQueue(byte[] subscribed) {
+        return covers(subscribed) || Stream.of(queueSubjects).anyMatch(filter -> Subjects.covers(filter, subscribed));
     }
 
     /** Whether there are entries with a queue for this subject. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.account.IndirectPublishing;
 import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
@@ -107,7 +108,7 @@ final class ClientPublisher {
         if (goesOn && !isAllowed(message, trace)) {
             return;
         }
-        if (goesOn && matchCache.account().verifiesSenders()) {
+        if (goesOn && (login.permissions() != null || matchCache.account().verifiesSenders())) {
             routeWithSender(message, matchCache, trace);
         } else {
             route(message, goesOn, matchCache, trace);
@@ -115,9 +116,10 @@ final class ClientPublisher {
     }
 
     private void routeWithSender(Message message, MatchCache matchCache, @Nullable Trace trace) {
-        Message verified = login.sender().applyTo(message, loop.router());
+        Message verified =
+                login.withSender(message, loop.router(), connection.settings().maxPayload());
         // Another server would close its connection to this one for an oversized message.
-        if (verified.bodyLength() > connection.settings().maxPayload()) {
+        if (verified != message && verified.bodyLength() > connection.settings().maxPayload()) {
             session.fail(ProtocolError.MAX_PAYLOAD);
         } else {
             route(verified, true, matchCache, trace);
@@ -145,13 +147,22 @@ final class ClientPublisher {
             denyReply(message, trace);
             return false;
         }
-        return true;
+        return maySchedule(message, trace);
+    }
+
+    private boolean maySchedule(Message message, @Nullable Trace trace) {
+        Permissions permissions = login.permissions();
+        byte[] target = permissions == null ? null : IndirectPublishing.deniedScheduleTarget(permissions, message);
+        if (target != null) {
+            denySubject(target, 0, target.length, trace);
+        }
+        return target == null;
     }
 
     private boolean mayNameReply(Message message) {
         Permissions permissions = login.permissions();
         return !ReservedSubjects.isReservedReply(message.buffer(), message.replyOffset(), message.replyLength())
-                && (permissions == null || ReplyGuard.allows(permissions, message));
+                && (permissions == null || IndirectPublishing.allowsReply(permissions, login.account(), message));
     }
 
     private void denySubject(byte[] subject, int offset, int length, @Nullable Trace trace) {

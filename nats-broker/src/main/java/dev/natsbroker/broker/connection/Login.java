@@ -11,6 +11,7 @@ import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.PermissionsHeader;
 import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.auth.UserLimits;
@@ -24,6 +25,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.MatchCache;
+import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.SystemQueue;
@@ -359,6 +361,15 @@ public final class Login implements Authentication.Peer {
     private boolean mayPublish(Permissions granted, byte[] subject, int offset, int length) {
         PublishPermissionCache cache = publishCache;
         return cache != null ? cache.mayPublish(subject, offset, length) : granted.mayPublish(subject, offset, length);
+    }
+
+    /**
+     * The message with what its receivers must know of this client: its permissions if it is a JetStream request that depends on them, and its
+     * name if the subject has a verified sender. Valid until the next call with {@code router}; the caller checks that a copy fits {@code sizeMax}.
+     */
+    public Message withSender(Message message, Router router, int sizeMax) {
+        Message restricted = PermissionsHeader.CLIENT.addTo(message, permissions, sizeMax);
+        return account.verifiesSenders() ? sender().applyTo(restricted, router) : restricted;
     }
 
     /** The permit to answer one delivery does not cover the acknowledgement of others. */

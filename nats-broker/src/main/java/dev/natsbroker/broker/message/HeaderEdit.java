@@ -55,6 +55,7 @@ public final class HeaderEdit {
                 .put(bytes, offset + headers, payload)
                 .close();
         target.view().origin(message.origin());
+        target.view().indirect(message.isIndirect());
         return target.view();
     }
 }

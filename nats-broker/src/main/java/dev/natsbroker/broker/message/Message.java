@@ -37,6 +37,7 @@ public final class Message {
     private int tailOffset;
     private int tailLength;
     private @Nullable MessageSender origin;
+    private boolean isIndirect;
 
     /** Points the view at the subject, reply ({@code replyLength} 0: none) and body in {@code buffer}. */
     public void point(byte[] buffer, int subjectOffset, int subjectLength, int replyOffset, int replyLength) {
@@ -108,6 +109,16 @@ public final class Message {
     /** The publisher, or null if it was the server itself. */
     public @Nullable MessageSender origin() {
         return origin;
+    }
+
+    /** Sets whether the server publishes it to a subject that a user has named. */
+    public void indirect(boolean indirect) {
+        this.isIndirect = indirect;
+    }
+
+    /** Whether the server publishes it to a subject that a user has named, so that no import may take it to an API. */
+    public boolean isIndirect() {
+        return isIndirect;
     }
 
     /** The bytes that hold reply, headers and payload, and the subject as it was published. */

@@ -23,12 +23,14 @@ public final class OutboundMessage {
 
     /** A copy of {@code message}, without its origin, that stays valid. */
     public static Message copyOf(Message message) {
-        return new OutboundMessage()
+        Message copy = new OutboundMessage()
                 .addressedLike(message)
                 .openBody(message.headersLength(), message.bodyLength() - message.headersLength())
                 .put(message.buffer(), message.bodyOffset(), message.bodyLength())
                 .close()
                 .view();
+        copy.indirect(message.isIndirect());
+        return copy;
     }
 
     /** Begins a message that is routed to {@code subject}. */
@@ -136,6 +138,7 @@ public final class OutboundMessage {
         view.shownAs(bytes, subjectLength, shownLength);
         view.body(bodyOffset, headersLength, headersLength + payloadLength);
         view.tail(bytes, tailOffset, length - tailOffset);
+        view.indirect(false);
         return this;
     }
 

@@ -137,9 +137,8 @@ final class PublishGuard {
     }
 
     private Message withSender(Message message) {
-        return login.account().verifiesSenders()
-                ? login.sender().applyTo(message, connection.loop().router())
-                : message;
+        return login.withSender(
+                message, connection.loop().router(), connection.settings().maxPayload());
     }
 
     private static void requireSize(int size, int max) {

@@ -29,6 +29,7 @@ public final class ServiceImport implements AccountBridge {
     private final ServiceResponses.Terms terms;
     private final RequestInfo info;
     private final @Nullable ServiceLatency latency;
+    private final ApiGuard guard;
 
     /**
      * Creates a service import.
@@ -38,6 +39,7 @@ public final class ServiceImport implements AccountBridge {
      * @param terms the response type and threshold
      * @param info identifies the requester to the service
      * @param latency tracks the latency of the service; null if tracking is disabled
+     * @param guard keeps what the server publishes for a user from the API of the exporting account
      */
     public ServiceImport(
             Account importer,
@@ -46,7 +48,8 @@ public final class ServiceImport implements AccountBridge {
             ServiceResponses responses,
             ServiceResponses.Terms terms,
             RequestInfo info,
-            @Nullable ServiceLatency latency) {
+            @Nullable ServiceLatency latency,
+            ApiGuard guard) {
         this.importer = importer;
         this.exporter = exporter;
         this.subjects = subjects;
@@ -54,6 +57,7 @@ public final class ServiceImport implements AccountBridge {
         this.terms = terms;
         this.info = info;
         this.latency = latency;
+        this.guard = guard;
     }
 
     /** {@inheritDoc} A request is imported by the server that the requester is connected to. */
@@ -89,6 +93,9 @@ public final class ServiceImport implements AccountBridge {
         if (mapped != MappingTable.UNCHANGED) {
             subject = mapped;
             length = mapped.length;
+        }
+        if (request.isIndirect() && !guard.admits(subject, 0, length)) {
+            return 0;
         }
         return trace == null
                 ? send(request, subject, length, router, null)

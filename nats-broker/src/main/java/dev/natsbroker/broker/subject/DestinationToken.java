@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.subject;
 
+import java.nio.charset.StandardCharsets;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,17 @@ final class DestinationToken {
 
     boolean isRest() {
         return function == null && Subjects.isRest(text, 0, text.length);
+    }
+
+    /** What matches all that it can write: its text, one token, or any number of them. */
+    String filter() {
+        if (function == null) {
+            return new String(text, StandardCharsets.UTF_8);
+        }
+        return switch (function) {
+            case WILDCARD, PARTITION, RANDOM, LEFT, RIGHT -> "*";
+            case SPLIT, SPLIT_FROM_LEFT, SPLIT_FROM_RIGHT, SLICE_FROM_LEFT, SLICE_FROM_RIGHT -> ">";
+        };
     }
 
     /** Returns a copy that reads the given source tokens instead of the numbered wildcards. */

@@ -81,6 +81,21 @@ public final class SubjectTransform {
         return out.toByteArray();
     }
 
+    /** A filter that matches every subject that {@link #apply} can return. */
+    public String destinationFilter() {
+        List<String> filter = new ArrayList<>();
+        for (DestinationToken token : destination) {
+            filter.add(token.filter());
+            if (token.filter().equals(">")) {
+                return String.join(".", filter);
+            }
+        }
+        if (endsWithRest) {
+            filter.add(">");
+        }
+        return String.join(".", filter);
+    }
+
     private static SubjectTransform compile(String source, String destination, boolean strict) {
         String[] from = source.split("\\.", -1);
         String[] to = destination.split("\\.", -1);

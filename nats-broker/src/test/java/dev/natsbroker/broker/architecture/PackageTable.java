@@ -241,6 +241,7 @@ final class PackageTable {
                         "jetstream.meta",
                         "jetstream.peer",
                         "account",
+                        "auth",
                         "routing"));
         monitoringRow("monitoring");
         monitoringRow("monitoring.jetstream", "monitoring", "jetstream.peer", "operation");

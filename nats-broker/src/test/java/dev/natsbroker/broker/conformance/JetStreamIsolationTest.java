@@ -90,7 +90,7 @@ class JetStreamIsolationTest {
         tenant.api("INFO", "");
 
         if (!TestServer.isReference()) {
-            assertThat(admin.next(requests).headers()).contains("\"acc\":\"TENANT\"");
+            admin.expectNothing(requests);
         }
         assertStreamIsKept();
     }

@@ -87,13 +87,13 @@ class SubjectsFromDataTest {
     void shouldNotPublishToOneThatAHeartbeatNames() {
         playOrigin("deliveries");
         client.api("STREAM.INFO.M", "");
-        int replies = client.listen("out.*");
+        int replies = client.listen("$JS.FC.*");
 
-        for (String subject : List.of("out.a b", "out.a\nPING", "out.marker")) {
+        for (String subject : List.of("$JS.FC.a b", "$JS.FC.a\nPING", "$JS.FC.marker")) {
             String block = "NATS/1.0 100 Idle Heartbeat\r\nNats-Consumer-Stalled: " + subject + "\r\n\r\n";
             client.raw("HPUB deliveries " + block.length() + ' ' + block.length() + "\r\n" + block + "\r\n");
         }
 
-        assertThat(client.next(replies).subject()).isEqualTo("out.marker");
+        assertThat(client.next(replies).subject()).isEqualTo("$JS.FC.marker");
     }
 }

@@ -3,12 +3,14 @@ package dev.natsbroker.broker.cluster.leaf;
 import static dev.natsbroker.broker.auth.UserLimits.smaller;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.IndirectPublishing;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.PermissionsHeader;
 import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
@@ -24,6 +26,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -271,6 +274,29 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private void useIdentity(UserIdentity user, Account account) {
         connection.throttle().limit(account, user);
         sender = VerifiedSender.ofLeafNode(account, user.verified());
+    }
+
+    /** Drops only the message: closing the connection would cut off all clients of the leaf node for what one of them did. */
+    @Override
+    @Nullable
+    Message admit(Message message, Account account) {
+        Permissions permissions = announced;
+        if (permissions == null) {
+            return message;
+        }
+        byte[] denied = IndirectPublishing.deniedForLeafNode(permissions, account, message);
+        if (denied != null) {
+            connection.logError("Publish Violation - the reply subject or schedule target " + Subjects.quote(denied)
+                    + " of a message needs the permission to publish there");
+            return null;
+        }
+        Message restricted = PermissionsHeader.LEAF_NODE.addTo(message, permissions, nodes.maxPayload());
+        if (restricted != message && restricted.bodyLength() > nodes.maxPayload()) {
+            connection.logError("Dropped the request " + Subjects.quote(message.subjectText())
+                    + ": with the permissions of the leaf node it exceeds max_payload");
+            return null;
+        }
+        return restricted;
     }
 
     /** A message without space for the header gets none: rejecting it would disconnect all clients of the leaf node. */

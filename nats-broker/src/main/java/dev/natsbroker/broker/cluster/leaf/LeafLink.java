@@ -252,8 +252,9 @@ final class LeafLink implements LinkedSink {
         if (isMapped && trace != null) {
             trace.mapped(message);
         }
-        if (goesOn) {
-            Message verified = peer.account().verifiesSenders() ? node.withSender(message, router) : message;
+        Message admitted = goesOn ? node.admit(message, peer.account()) : null;
+        if (admitted != null) {
+            Message verified = peer.account().verifiesSenders() ? node.withSender(admitted, router) : admitted;
             router.publish(verified, receivers, isMapped ? sourceOfMapped() : source, trace);
         }
     }

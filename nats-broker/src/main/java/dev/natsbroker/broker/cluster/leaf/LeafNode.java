@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
@@ -200,6 +201,12 @@ abstract class LeafNode extends PeerSession {
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
                     CloseReason.PROTOCOL_VIOLATION);
         }
+    }
+
+    /** A mapped message of the remote server, as it may be routed with regard to the subjects that it names; null if it may not. */
+    @Nullable
+    Message admit(Message message, Account account) {
+        return message;
     }
 
     /** A message of the remote server, as it enters an account that verifies senders. A server that has not logged in here has no sender. */

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.routing.ApiGuard;
+import dev.natsbroker.broker.routing.GuardedPublisher;
 import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ final class ApiAccount {
     private final ApiContext context;
     private final Account core;
     private final @Nullable JetStreamAccount account;
+    private final Publisher requester;
     private final Publisher publisher;
     private final OutboundMessage outbound = new OutboundMessage();
     private final AdvisoryPublisher advisories;
@@ -47,7 +50,8 @@ final class ApiAccount {
         this.context = context;
         this.core = core;
         this.account = account;
-        this.publisher = publisher;
+        this.requester = publisher;
+        this.publisher = new GuardedPublisher(publisher, new ApiGuard(core.name(), context.log(), context.clock()));
         this.advisories = new AdvisoryPublisher(
                 publisher,
                 outbound,
@@ -105,6 +109,11 @@ final class ApiAccount {
     int publish(byte[] subject, byte[] reply, byte[] headers, byte[] payload) {
         outbound.to(subject).reply(reply, 0, reply.length).body(headers, payload);
         return publisher.publish(outbound);
+    }
+
+    /** Publishes a client's request to the API once more. */
+    void repeat(byte[] subject, byte[] reply, byte[] headers, byte[] payload) {
+        requester.publish(outbound.to(subject).reply(reply, 0, reply.length).body(headers, payload));
     }
 
     /** Subscribes; {@code receiver} is called on the control lane. */

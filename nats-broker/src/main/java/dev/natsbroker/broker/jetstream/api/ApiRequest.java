@@ -158,7 +158,7 @@ final class ApiRequest {
 
     /** Publishes the request once more, for a server that cannot have received it. */
     void publishAgain() {
-        answers.publish(subject.getBytes(StandardCharsets.UTF_8), reply, headers, body);
+        answers.repeat(subject.getBytes(StandardCharsets.UTF_8), reply, headers, body);
     }
 
     /** The approximate memory size. */

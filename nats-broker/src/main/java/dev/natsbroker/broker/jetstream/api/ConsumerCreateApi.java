@@ -97,7 +97,15 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard) {
             throw JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED.toException();
         }
         StreamEntry stream = request.account().require(wanted.stream());
+        new DestinationGuard(request).admit(config, present(stream, config));
         return guard.admit(request, stream, config).thenCompose(admitted -> createAdmitted(request, wanted, config));
+    }
+
+    private static @Nullable ConsumerConfig present(StreamEntry stream, ConsumerConfig wanted) {
+        StreamConsumers consumers = stream.consumers();
+        ConsumerEntry consumer =
+                consumers == null ? null : consumers.find(wanted.isDurable() ? wanted.durableName() : wanted.name());
+        return consumer == null ? null : consumer.config();
     }
 
     private CompletionStage<ApiResponse> createAdmitted(

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamRestore;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -43,6 +44,7 @@ final class RestoreApi {
         if (name.indexOf('/') >= 0 || name.indexOf('\\') >= 0) {
             throw JetStreamError.STREAM_NAME_CONTAINS_PATH_SEPARATORS.toException();
         }
+        new DestinationGuard(request).admitRestored(wanted.config, List.of());
         // Now, because the client's server forgets the request before a large archive has shown its consumers.
         CompletableFuture<PublishRights> rights = guard.rightsOf(request);
         return guard.admit(request, wanted.config, () -> rights)
@@ -61,10 +63,22 @@ final class RestoreApi {
                 memory.new Share(),
                 wanted.state.lastSeq(),
                 admitted,
-                () -> guard.admitArchived(request, admitted.config(), restore.consumers(), rights));
+                () -> admitArchived(request, admitted.config(), restore.consumers(), rights));
         return CompletableFuture.completedFuture(ApiResponse.of("stream_restore_response")
                 .member("deliver_subject", receiver.begin())
                 .build());
+    }
+
+    private CompletableFuture<Void> admitArchived(
+            ApiRequest request,
+            StreamConfig stream,
+            Map<String, ConsumerArchive> consumers,
+            CompletableFuture<PublishRights> rights) {
+        new DestinationGuard(request)
+                .admitRestored(
+                        stream,
+                        consumers.values().stream().map(ConsumerArchive::config).toList());
+        return guard.admitArchived(request, stream, consumers, rights);
     }
 
     private record RestoreRequest(StreamConfig config, StreamState state) {

@@ -37,6 +37,7 @@ final class SnapshotApi {
         if (!Subjects.isValid(wanted.deliverSubject) || !Subjects.isLiteral(wanted.deliverSubject)) {
             throw JetStreamError.SNAPSHOT_DELIVER_SUBJECT_INVALID.toException();
         }
+        new DestinationGuard(request).admitDeliverSubject(wanted.deliverSubject);
         return turn().thenCompose(
                         mine -> entry.ask(consumers -> new SnapshotSender.Source(consumers, !wanted.noConsumers)))
                 .whenCompleteAsync(

@@ -62,6 +62,7 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
     private CompletionStage<ApiResponse> create(ApiRequest request) {
         StreamConfigRequest wanted = configOf(request);
         StreamConfigRules.checkCreateRequest(wanted.config(), request.token(STREAM));
+        admitDestinations(request, wanted.config());
         return guard.admit(request, wanted.config())
                 .thenCompose(admitted -> admin.create(request.account(), wanted))
                 .thenApply(created -> ApiResponse.of("stream_create_response")
@@ -72,9 +73,15 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
 
     private CompletionStage<ApiResponse> update(ApiRequest request) {
         StreamConfigRequest wanted = configOf(request);
+        admitDestinations(request, wanted.config());
         return guard.admit(request, wanted.config())
                 .thenCompose(admitted -> admin.update(request.account(), wanted, request.token(STREAM)))
                 .thenApply(info -> ApiResponse.of("stream_update_response", info));
+    }
+
+    private void admitDestinations(ApiRequest request, StreamConfig wanted) {
+        new DestinationGuard(request)
+                .admit(wanted, admin.streams(request.account()).find(request.token(STREAM)));
     }
 
     private static StreamConfigRequest configOf(ApiRequest request) {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.cluster.LeadershipTransfer.Departure;
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
@@ -13,6 +14,7 @@ import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import dev.natsbroker.broker.jetstream.meta.StepDownDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -224,11 +226,24 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.review(List.of(key));
     }
 
+    private void updateCaptured(StreamKey key) {
+        JetStreamAccount account = cluster.engine().account(key.account());
+        StreamRecord stream = cluster.catalog().find(key);
+        if (account != null) {
+            account.core()
+                    .captured()
+                    .ofStream(
+                            key.name(),
+                            stream == null ? List.of() : stream.config().subjects());
+        }
+    }
+
     /** Called when stream owners or accounts have changed. */
     void reviewStreams() {
         reconciler.reviewAll();
         groups.reviewReads();
         awaited.review();
+        cluster.catalog().streams().forEach(stream -> updateCaptured(stream.key()));
         heartbeat.run();
     }
 
@@ -274,6 +289,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         change.streams().forEach(stream -> keys.add(stream.key()));
         groups.follow(change, keys);
         keys.forEach(awaited::update);
+        keys.forEach(this::updateCaptured);
         handovers.review(change.removedStreams());
         reconciler.review(keys);
         if (!change.rescues().isEmpty()) {

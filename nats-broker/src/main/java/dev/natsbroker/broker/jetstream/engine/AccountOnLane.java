@@ -16,6 +16,8 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.routing.ApiGuard;
+import dev.natsbroker.broker.routing.GuardedPublisher;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,6 +51,7 @@ final class AccountOnLane implements StreamHost {
     private final AccountResources resources;
     private final MessageHeap heap;
     private final StorageWatch storageWatch;
+    private final Publisher requester;
     private final Publisher publisher;
     private final Replicas replicas;
     private final ServedSubjects served = new ServedSubjects();
@@ -70,7 +73,8 @@ final class AccountOnLane implements StreamHost {
         this.resources = resources;
         this.heap = heap;
         this.storageWatch = storageWatch;
-        this.publisher = lane.publishers().of(account);
+        this.requester = lane.publishers().of(account);
+        this.publisher = new GuardedPublisher(requester, new ApiGuard(account.name(), setup.log(), setup.clock()));
     }
 
     @Override
@@ -106,6 +110,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public Publisher publisher() {
         return publisher;
+    }
+
+    @Override
+    public Publisher requester() {
+        return requester;
     }
 
     @Override

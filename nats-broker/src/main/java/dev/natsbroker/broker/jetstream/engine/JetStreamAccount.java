@@ -236,8 +236,16 @@ public final class JetStreamAccount {
                 context.isClustered());
     }
 
+    /** In a cluster, the catalog tells the account the subjects of all streams instead. */
+    void captures(String stream, List<String> subjects) {
+        if (!context.isClustered()) {
+            account.captured().ofStream(stream, subjects);
+        }
+    }
+
     void register(StreamEntry entry) {
         streams.put(entry.name(), entry);
+        captures(entry.name(), entry.config().subjects());
         reserve(entry.config(), 0);
     }
 
@@ -304,6 +312,7 @@ public final class JetStreamAccount {
 
     void forget(StreamEntry entry) {
         if (streams.remove(entry.name(), entry)) {
+            captures(entry.name(), List.of());
             reserve(entry.config().toBuilder().maxBytes(0).build(), AccountResources.reservationOf(entry.config()));
         }
     }

@@ -28,6 +28,7 @@ public final class AccountService implements Service {
         this.sharing = new Sharing(
                 setup.accounts(),
                 environment.clock(),
+                environment.log(),
                 environment.random(),
                 serverId,
                 serverName,

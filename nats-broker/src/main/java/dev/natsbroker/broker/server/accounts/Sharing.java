@@ -16,6 +16,7 @@ import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.routing.ApiGuard;
 import dev.natsbroker.broker.routing.RequestInfo;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.ServiceImport;
@@ -23,8 +24,10 @@ import dev.natsbroker.broker.routing.ServiceLatency;
 import dev.natsbroker.broker.routing.ServiceResponses;
 import dev.natsbroker.broker.routing.SharedLatency;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.subject.SubjectPairing;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +47,7 @@ final class Sharing {
 
     private final Accounts accounts;
     private final BrokerClock clock;
+    private final ServerLog log;
     private final RandomGenerator random;
     private final String serverName;
     private final Supplier<@Nullable String> clusterName;
@@ -58,6 +62,7 @@ final class Sharing {
     Sharing(
             Accounts accounts,
             BrokerClock clock,
+            ServerLog log,
             RandomGenerator random,
             String serverId,
             String serverName,
@@ -66,6 +71,7 @@ final class Sharing {
         this.control = control;
         this.accounts = accounts;
         this.clock = clock;
+        this.log = log;
         this.random = random;
         this.serverName = serverName;
         this.clusterName = clusterName;
@@ -147,6 +153,10 @@ final class Sharing {
                 services.add(service(account, exporter, imported, exports.get(i), subjects.reversed()));
             }
         }
+        account.captured()
+                .ofImports(services.stream()
+                        .map(service -> new String(service.subject(), StandardCharsets.UTF_8))
+                        .toList());
         services.forEach(account.interest()::add);
         account.interest().importStreams(streams.isEmpty() ? null : new ImportedStreams(streams));
         if (before != null) {
@@ -171,7 +181,8 @@ final class Sharing {
                         export.responseThreshold().toNanos(),
                         export.allowTrace()),
                 new RequestInfo(serverName, clusterName, imported.share()),
-                latencyOf(exporter, export.latency()));
+                latencyOf(exporter, export.latency()),
+                new ApiGuard(exporter.name(), log, clock));
         return new Subscription(service, subjects.fromPattern(), null, SID);
     }
 

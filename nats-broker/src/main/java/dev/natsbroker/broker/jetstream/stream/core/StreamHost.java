@@ -24,6 +24,11 @@ public interface StreamHost {
     /** Publishes from the stream's lane to the subscribers of the account. */
     Publisher publisher();
 
+    /** Unlike {@link #publisher}, it reaches the API: for the server's own requests, and for those that it passes on. */
+    default Publisher requester() {
+        return publisher();
+    }
+
     /** Publishes to the subscribers of the system account; null if there is none. */
     default @Nullable Publisher systemPublisher() {
         return null;

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -259,7 +260,7 @@ abstract class OriginLink {
                     .getBytes(StandardCharsets.US_ASCII);
             // The reply may act as an ack, after which the origin removes messages, so they must be durable here
             // first.
-            commit.whenDurable(() -> send(to, block));
+            commit.whenDurable(() -> answerFlowControl(to, block));
         } else if (status.lastDelivery() > 0 && status.lastDelivery() != deliverySequence) {
             retry();
         } else if (status.stalledReply().length > 0) {
@@ -278,19 +279,32 @@ abstract class OriginLink {
                             + "' is stalled on flow control, its replies do not reach the consumer of '" + source.name()
                             + "': check that $JS.FC.> is imported and permitted");
         }
-        send(reply, NO_CONSUMER);
+        answerFlowControl(reply, NO_CONSUMER);
     }
 
-    private void send(byte[] subject, byte[] block) {
-        publish(context.host().outbound().to(subject).body(block, NO_CONSUMER));
+    /** Any client may impersonate the origin, and name any subject as the reply subject or in a header. */
+    private void answerFlowControl(byte[] subject, byte[] block) {
+        if (ServerSubjects.isFlowControl(subject, 0, subject.length)
+                && !Subjects.hasWhitespace(subject, 0, subject.length)) {
+            context.host()
+                    .requester()
+                    .publish(context.host().outbound().to(subject).body(block, NO_CONSUMER));
+        }
     }
 
-    /** Any client may impersonate the origin and name a subject in a header, and a stored configuration may predate its validation. */
+    /** A user has named the prefix, which must lead to no other part of an API. A stored configuration may predate its validation. */
     private int publish(OutboundMessage message) {
         Message view = message.view();
-        return Subjects.hasWhitespace(view.subjectBuffer(), view.subjectOffset(), view.subjectLength())
-                ? 0
-                : context.host().publisher().publish(message);
+        byte[] subject = view.subjectBuffer();
+        int offset = view.subjectOffset();
+        int length = view.subjectLength();
+        if (Subjects.hasWhitespace(subject, offset, length)) {
+            return 0;
+        }
+        boolean isMisdirected = ServerSubjects.isApi(subject, offset, length)
+                && !ServerSubjects.isConsumerRequest(subject, offset, length);
+        // The guarded publisher drops it, and logs that.
+        return (isMisdirected ? context.host().publisher() : context.host().requester()).publish(message);
     }
 
     /** Reconnects, starting at the sequence after {@link #originSequence}. */
@@ -330,7 +344,10 @@ abstract class OriginLink {
         disconnect();
         if (withConsumer && source.consumer() == null) {
             String subject = OriginRequest.subject(source, ".CONSUMER.DELETE." + source.name() + '.' + consumerName());
-            send(subject.getBytes(StandardCharsets.UTF_8), NO_CONSUMER);
+            publish(context.host()
+                    .outbound()
+                    .to(subject.getBytes(StandardCharsets.UTF_8))
+                    .body(NO_CONSUMER, NO_CONSUMER));
         }
     }
 

@@ -68,7 +68,7 @@ public final class HeldGet {
 
     private int publishTo(byte[] subject) {
         int body = subjectLength + replyLength;
-        return host.publisher()
+        return host.requester()
                 .publish(host.outbound()
                         .to(subject)
                         .reply(bytes, subjectLength, replyLength)

@@ -108,8 +108,8 @@ class MirrorLinkTest {
 
         assertThat(fixture.flowControl())
                 .containsExactly("NATS/1.0\r\nNats-Last-Consumer: 1\r\nNats-Last-Stream: 7\r\n\r\n");
-        var stalled = fixture.lane().subscribe("stalled.reply");
-        fixture.heartbeat("Nats-Last-Consumer: 1", "Nats-Consumer-Stalled: stalled.reply");
+        var stalled = fixture.lane().subscribe("$JS.FC.O.c.stalled");
+        fixture.heartbeat("Nats-Last-Consumer: 1", "Nats-Consumer-Stalled: $JS.FC.O.c.stalled");
 
         assertThat(stalled.all()).hasSize(1);
     }

@@ -1,0 +1,137 @@
+package dev.natsbroker.broker.account;
+
+import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.message.HeaderLines;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.subject.ServerSubjects;
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule for every subject that a user names and the server publishes to, so that nobody gains the server's rights.
+ *
+ * <ol>
+ *   <li>It is never {@linkplain ServerSubjects#isApi one of an API}, whoever the user is. That is enforced where the server publishes, and so
+ *       holds for stored configurations, too.
+ *   <li>If the server itself takes the message, because the subject is {@linkplain CapturedSubjects captured} or has one of its prefixes, the
+ *       user must be allowed to publish there.
+ *   <li>Otherwise it is an inbox, or the user must be allowed to publish or to subscribe there.
+ * </ol>
+ *
+ * <p>This class decides the last two, when the subject is named. Dead letter subjects, trace destinations and wills are stricter:
+ * they always need the permission to publish. Thread-safe.
+ */
+public final class IndirectPublishing {
+    private static final byte[] INBOX = "_INBOX.".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SCHEDULE_TARGET = "Nats-Schedule-Target:".getBytes(StandardCharsets.US_ASCII);
+
+    private IndirectPublishing() {}
+
+    /**
+     * Whether the user may name the message's reply subject. A client that responds does so with its own permissions, so a request to one may
+     * name a third party. Allocates nothing.
+     */
+    public static boolean allowsReply(Permissions user, Account account, Message request) {
+        byte[] reply = request.buffer();
+        int offset = request.replyOffset();
+        int length = request.replyLength();
+        if (isInbox(reply, offset, length) || user.mayPublish(reply, offset, length)) {
+            return true;
+        }
+        if (isReserved(reply, offset, length)) {
+            return false;
+        }
+        return (user.maySubscribeTo(reply, offset, length)
+                        && !account.captured().match(reply, offset, length))
+                || !isAnsweredByServer(request, account);
+    }
+
+    /**
+     * The reply subject or schedule target that a leaf node may not name; null if there is none, and then it allocates nothing. The services of a
+     * leaf node have reply subjects below the server's prefixes, so only one that is captured or belongs to an API needs a permission.
+     */
+    public static byte @Nullable [] deniedForLeafNode(Permissions leafNode, Account account, Message message) {
+        byte[] reply = message.buffer();
+        int offset = message.replyOffset();
+        int length = message.replyLength();
+        boolean isDenied = message.hasReply()
+                && !message.awaitsAck()
+                && !ServerSubjects.isFlowControl(reply, offset, length)
+                && (ServerSubjects.isApi(reply, offset, length)
+                        || account.captured().match(reply, offset, length))
+                && !leafNode.mayPublish(reply, offset, length)
+                && isAnsweredByServer(message, account);
+        if (isDenied) {
+            return Arrays.copyOfRange(reply, offset, offset + length);
+        }
+        return deniedScheduleTarget(leafNode, message);
+    }
+
+    private static boolean isAnsweredByServer(Message request, Account account) {
+        byte[] subject = request.subjectBuffer();
+        int offset = request.subjectOffset();
+        int length = request.subjectLength();
+        return isReserved(subject, offset, length) || account.captured().match(subject, offset, length);
+    }
+
+    /**
+     * A target of the message's schedule to which the user may not publish; null if there is none, and then it allocates nothing. Every mention
+     * of the header counts, because a server on the way may repair the lines of a malformed block.
+     */
+    public static byte @Nullable [] deniedScheduleTarget(Permissions user, Message message) {
+        byte[] bytes = message.buffer();
+        int end = message.bodyOffset() + message.headersLength();
+        for (int at = message.bodyOffset(); at < end - SCHEDULE_TARGET.length; at++) {
+            if (bytes[at] == 'N' && Subjects.equal(SCHEDULE_TARGET, 0, bytes, at, SCHEDULE_TARGET.length)) {
+                int start = at + SCHEDULE_TARGET.length;
+                int stop = HeaderLines.lineEnd(bytes, start, end);
+                while (start < stop && bytes[start] == ' ') {
+                    start++;
+                }
+                if (start < stop && !user.mayPublish(bytes, start, stop - start)) {
+                    return Arrays.copyOfRange(bytes, start, stop);
+                }
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Whether the user may have messages published to all subjects of a valid filter, as a destination or a deliver subject. Whoever manages all
+     * streams sets these up for other users' subscriptions, and needs no permission to subscribe.
+     */
+    public static boolean allowsDestination(Permissions user, Account account, byte[] filter) {
+        if (isInbox(filter, 0, filter.length) || user.mayPublishToAll(filter)) {
+            return true;
+        }
+        return !isTakenByServer(account, filter)
+                && (user.maySubscribeToAll(filter) || (user.managesStreams() && !user.deniesPublishing(filter)));
+    }
+
+    /** Whether a destination needs the permission to publish. A leading wildcard stands for the server's prefixes too. */
+    public static boolean isTakenByServer(Account account, byte[] filter) {
+        return Subjects.literalPrefix(filter).length == 0
+                || isReserved(filter, 0, filter.length)
+                || account.captured().overlap(filter);
+    }
+
+    /**
+     * Whether the user may name this filter below a prefix of a mirror or source. Such subjects are meant to lead to another account or domain,
+     * so only a stream that would store their messages needs a permission.
+     */
+    public static boolean allowsOrigin(Permissions user, Account account, byte[] filter) {
+        return user.mayPublishToAll(filter)
+                || (!ServerSubjects.isOfStore(filter, 0, filter.length)
+                        && !account.captured().streamsOverlap(filter));
+    }
+
+    private static boolean isReserved(byte[] subject, int offset, int length) {
+        return ServerSubjects.isOfService(subject, offset, length) || ServerSubjects.isOfStore(subject, offset, length);
+    }
+
+    private static boolean isInbox(byte[] subject, int offset, int length) {
+        return length > INBOX.length && Subjects.equal(INBOX, 0, subject, offset, INBOX.length);
+    }
+}
