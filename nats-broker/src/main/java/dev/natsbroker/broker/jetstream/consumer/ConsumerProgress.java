@@ -23,9 +23,9 @@ public record ConsumerProgress(
     /**
      * The messages that the queue of an MQTT session has dropped.
      *
-     * @param option the limit that the last one has exceeded
+     * @param limit the one that the last one has exceeded
      */
-    public record Drops(long count, String option, Duration sinceLast) {}
+    public record Drops(long count, String limit, Duration sinceLast) {}
 
     /**
      * The messages that were terminated or have used all their deliveries, with or without a dead letter.

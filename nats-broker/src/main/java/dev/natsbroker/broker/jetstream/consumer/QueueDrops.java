@@ -13,28 +13,28 @@ final class QueueDrops {
     private long count;
     private long droppedAt;
     private long loggedAt;
-    private String option = "";
+    private String limit = "";
 
     QueueDrops(ConsumerContext context) {
         this.context = context;
     }
 
-    /** Counts a message that has exceeded the limit of this option. */
+    /** Counts a message that has exceeded this limit. */
     void count(String exceeded) {
-        option = exceeded;
+        limit = exceeded;
         droppedAt = context.clock.nanoTime();
         context.stream.services().queueDrops().increment();
         if (++count == 1 || droppedAt - loggedAt >= LOG_NANOS) {
             loggedAt = droppedAt;
             String owner = context.config().description();
-            context.warn("drops the oldest messages" + (owner.isEmpty() ? "" : " of " + Subjects.quote(owner))
-                    + " at mqtt " + option + " (" + count + " so far): raise it, or end the session");
+            context.warn("drops the oldest messages" + (owner.isEmpty() ? "" : " of " + Subjects.quote(owner)) + " at "
+                    + limit + " (" + count + " so far): raise it, or end the session");
         }
     }
 
     ConsumerProgress.@Nullable Drops figures() {
         return count == 0
                 ? null
-                : new ConsumerProgress.Drops(count, option, Duration.ofNanos(context.clock.nanoTime() - droppedAt));
+                : new ConsumerProgress.Drops(count, limit, Duration.ofNanos(context.clock.nanoTime() - droppedAt));
     }
 }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.QueueLimits;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.check.QueueSpace;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the queue of an MQTT session within its {@link QueueLimits}. The queue is what the consumer has yet to deliver for the first time, so
  * a message in flight is never dropped. Only a queue that may be near a limit gets a {@link QueueTrimmer}. Owned by the lane.
  */
-final class QueueLimit {
+final class QueueLimit implements QueueSpace.Queue {
     private final ConsumerContext context;
     private final PendingCount pendingCount;
     private QueueLimits limits = QueueLimits.DEFAULTS;
@@ -27,6 +28,7 @@ final class QueueLimit {
         this.pendingCount = pendingCount;
         this.filter = context.filter();
         this.inheritedTo = context.store.lastSequence();
+        context.stream.queueSpace().add(this);
     }
 
     /** Applies a changed configuration of the consumer or its stream; returns whether that affects the queue. */
@@ -79,12 +81,36 @@ final class QueueLimit {
 
     /** Drops what exceeds the limits. Called when the consumer has delivered what it can. */
     void enforce() {
-        if (trimmer == null && mayExceed(pendingCount.value() - context.cursor.listed())) {
+        if (trimmer != null || mayExceed(queued())) {
+            trimmer().trim();
+        }
+    }
+
+    private long queued() {
+        return pendingCount.value() - context.cursor.listed();
+    }
+
+    private QueueTrimmer trimmer() {
+        if (trimmer == null) {
             trimmer = new QueueTrimmer(context, pendingCount, limits, inheritedTo);
         }
-        if (trimmer != null) {
-            trimmer.trim();
+        return trimmer;
+    }
+
+    @Override
+    public long size(QueueSpace.Unit unit) {
+        return isLimitedIn(unit) && queued() > 0 ? trimmer().measure(unit) : 0;
+    }
+
+    @Override
+    public void cutTo(long size, QueueSpace.Unit unit) {
+        if (trimmer != null && isLimitedIn(unit)) {
+            trimmer.cutTo(size, unit);
         }
+    }
+
+    private boolean isLimitedIn(QueueSpace.Unit unit) {
+        return (unit == QueueSpace.Unit.BYTES ? limits.bytes() : limits.messages()) > 0;
     }
 
     /** Decides without reading a message. Twice {@code max_payload} leaves room for the subject and the store's overhead. */
@@ -110,6 +136,7 @@ final class QueueLimit {
     }
 
     void stop() {
+        context.stream.queueSpace().remove(this);
         if (trimmer != null) {
             trimmer.stop();
         }

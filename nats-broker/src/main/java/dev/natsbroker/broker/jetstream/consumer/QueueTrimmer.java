@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.check.QueueSpace;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,13 @@ final class QueueTrimmer implements IncrementalTask {
     /** Enough for a few new messages; more work waits for its turn among the lane's tasks. */
     private static final int AT_ONCE = 16 * COST;
 
+    private static final String STORAGE = "the storage limit of its stream, account or server";
+
     /** The minimum interval between checks of the age, so that a steady flow of messages expires in batches. */
     private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** What a queue has to shrink to once, for want of space. */
+    private record Cut(long size, QueueSpace.Unit unit) {}
 
     private final ConsumerContext context;
     private final ReadableStore store;
@@ -50,6 +56,7 @@ final class QueueTrimmer implements IncrementalTask {
     /** Whether the timer is set to when the oldest message is too old, or earlier. */
     private boolean awaitsAge;
 
+    private @Nullable Cut cut;
     private boolean isTrimming;
 
     QueueTrimmer(ConsumerContext context, PendingCount pendingCount, QueueLimits limits, long inheritedTo) {
@@ -86,6 +93,21 @@ final class QueueTrimmer implements IncrementalTask {
         }
     }
 
+    /** The size of the queue; unknown while it is being measured or trimmed. */
+    long measure(QueueSpace.Unit unit) {
+        trim();
+        return isTrimming ? QueueSpace.Queue.UNKNOWN : sizeIn(unit);
+    }
+
+    private long sizeIn(QueueSpace.Unit unit) {
+        return unit == QueueSpace.Unit.BYTES ? bytes : messages;
+    }
+
+    void cutTo(long size, QueueSpace.Unit unit) {
+        cut = new Cut(size, unit);
+        trim();
+    }
+
     private void ageIsDue() {
         awaitsAge = false;
         trim();
@@ -113,12 +135,16 @@ final class QueueTrimmer implements IncrementalTask {
             return true;
         }
         if (limits.messages() > 0 && messages > Math.max(limits.messages(), toleratedMessages)) {
-            return dropOldest("max_queued_messages");
+            return dropOldest("mqtt max_queued_messages");
         }
         if (limits.bytes() > 0 && bytes > Math.max(limits.bytes(), toleratedBytes) && messages > 1) {
-            return dropOldest("max_queued_bytes");
+            return dropOldest("mqtt max_queued_bytes");
         }
-        return addNext() || (isOldestTooOld() && dropOldest("max_queued_age"));
+        if (cut != null && sizeIn(cut.unit) > cut.size && messages > 1) {
+            return dropOldest(STORAGE);
+        }
+        cut = null;
+        return addNext() || (isOldestTooOld() && dropOldest("mqtt max_queued_age"));
     }
 
     private void subtractDelivered() {
@@ -169,7 +195,7 @@ final class QueueTrimmer implements IncrementalTask {
         return left <= 0;
     }
 
-    private boolean dropOldest(String option) {
+    private boolean dropOldest(String limit) {
         if (!read(from, end - 1)) {
             clear(); // damage has taken messages without notice
             return false;
@@ -184,7 +210,7 @@ final class QueueTrimmer implements IncrementalTask {
             context.state.raiseFloor(from);
         }
         context.done(sequence);
-        drops.count(option);
+        drops.count(limit);
         return true;
     }
 

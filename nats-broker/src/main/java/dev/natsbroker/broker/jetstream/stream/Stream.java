@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.check.QueueSpace;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
@@ -57,6 +58,7 @@ public final class Stream {
     private final LimitEnforcement limits;
     private final AgeLimit age;
     private final ScheduledMessages schedules;
+    private final QueueSpace queueSpace;
     private final Ingest ingest;
     private final StreamBatches batches;
     private final PublishReceiver receiver;
@@ -88,6 +90,7 @@ public final class Stream {
         this.schedules = new ScheduledMessages(context, purges, this::publishScheduled);
 
         var checks = new PublishChecks(context, ids, usage, listeners);
+        this.queueSpace = checks.queueSpace();
         var republisher = new Republisher(context, commit);
         var effects = new MessageEffects(context, republisher, limits, ids, purges, schedules, age, usage);
         this.ingest = new Ingest(context, checks, listeners, times, effects, commit);
@@ -271,6 +274,11 @@ public final class Stream {
     /** Reports the stored bytes to the account. */
     public UsageReport usage() {
         return usage;
+    }
+
+    /** The space that the queues of MQTT sessions share. */
+    public QueueSpace queueSpace() {
+        return queueSpace;
     }
 
     /** The purges in progress. */

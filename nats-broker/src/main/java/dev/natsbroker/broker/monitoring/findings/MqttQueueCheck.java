@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 record MqttQueueCheck(Inspection inspection, Affected stream) {
     private static final int NAMED_MAX = 3;
 
-    private record Queue(String owner, long dropped, String option) {}
+    private record Queue(String owner, long dropped, String limit) {}
 
     void run(List<LedStream.LedConsumer> consumers) {
         List<Queue> dropping = new ArrayList<>();
         for (LedStream.LedConsumer consumer : consumers) {
             ConsumerProgress.Drops drops = consumer.progress().drops();
             if (drops != null && inspection.isRecent(inspection.ago(drops.sinceLast()))) {
-                dropping.add(new Queue(ownerOf(consumer), drops.count(), drops.option()));
+                dropping.add(new Queue(ownerOf(consumer), drops.count(), drops.limit()));
             }
         }
         if (!dropping.isEmpty()) {
@@ -40,7 +40,7 @@ record MqttQueueCheck(Inspection inspection, Affected stream) {
         return dropping.stream()
                 .sorted(Comparator.comparingLong(Queue::dropped).reversed())
                 .limit(NAMED_MAX)
-                .map(each -> each.owner + " has lost " + Phrases.messages(each.dropped) + " at " + each.option + '.')
+                .map(each -> each.owner + " has lost " + Phrases.messages(each.dropped) + " at " + each.limit + '.')
                 .collect(Collectors.joining(" "));
     }
 }

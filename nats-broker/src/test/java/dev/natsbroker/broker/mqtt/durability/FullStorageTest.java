@@ -6,16 +6,19 @@ import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
+import dev.natsbroker.broker.runtime.Await;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Whoever fetches or gives up the messages that fill the storage gets in. */
+/** Queues leave space for publishers. If they have no limit, whoever fetches or gives up the messages that fill the storage gets in. */
 @Tag("full")
 class FullStorageTest {
     private static final String MESSAGES = "$MQTT_msgs";
@@ -43,18 +46,25 @@ class FullStorageTest {
         }
     }
 
+    private void limitStream(String key, int value) {
+        ObjectNode config = (ObjectNode) server.streamInfo(MESSAGES).path("config");
+        server.api("STREAM.UPDATE." + MESSAGES, config.put(key, value).toString());
+    }
+
+    private void leave(String device, String filter) {
+        server.subscriber(device, filter, 1).disconnect();
+        LoopTurns.await(server.broker());
+    }
+
     /** Returns the number of messages that wait for the collector. */
     private int fill(Limit limit, int collectorExpirySeconds) {
         limit(limit, LIMIT_BYTES);
-        server.start();
+        server.mqtt("max_queued_bytes: -1").start();
         MqttTestClient collector = server.newSession(kept("collector", collectorExpirySeconds));
         assertThat(collector.subscribe("meters/#", 2)).isEqualTo(2);
         collector.disconnect();
         if (limit == Limit.STREAM) {
-            ObjectNode config = (ObjectNode) server.streamInfo(MESSAGES).path("config");
-            server.api(
-                    "STREAM.UPDATE." + MESSAGES,
-                    config.put("max_bytes", LIMIT_BYTES).toString());
+            limitStream("max_bytes", LIMIT_BYTES);
         }
         MqttTestClient meter = server.newSession(clean("meter"));
         int stored = 0;
@@ -64,6 +74,71 @@ class FullStorageTest {
             }
         }
         return stored;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldCutTheLongestQueuesBeforeAPublisherIsRefused(Limit limit) {
+        limit(limit, LIMIT_BYTES);
+        server.start();
+        leave("sleeper", "rare");
+        server.publish("rare", 1, "1", "2", "3");
+        if (limit == Limit.STREAM) {
+            limitStream("max_bytes", LIMIT_BYTES);
+        }
+
+        for (int camera = 0; camera < 6; camera++) {
+            leave("viewer" + camera, "camera/" + camera);
+            for (int picture = 0; picture < 45; picture++) {
+                server.publish("camera/" + camera, 1, picture + "x".repeat(20_000));
+            }
+        }
+
+        assertThat(take(server.resumeSession("sleeper"), 3)).containsExactly("1", "2", "3");
+        assertThat(server.warnings()).anyMatch(line -> line.contains("\"viewer0\" at the storage limit"));
+    }
+
+    @Test
+    void shouldKeepTheNewestMessagesWithinTheStreamsNumberOfMessages() {
+        server.start();
+        leave("absent", "a");
+        limitStream("max_msgs", 20);
+
+        IntStream.rangeClosed(1, 100).forEach(number -> server.publish("a", 1, Integer.toString(number)));
+
+        Await.until(() -> "a cut", () -> server.messages(MESSAGES) < 20);
+        MqttTestClient device = server.resumeSession("absent");
+        int first = Integer.parseInt(take(device, 1).get(0));
+        assertThat(first).isBetween(81, 90);
+        assertThat(take(device, 100 - first)).endsWith("100");
+    }
+
+    @Test
+    void shouldMakeSpaceInAStorageThatIsFullAlready() {
+        fill(Limit.ACCOUNT, 3_600);
+        server.mqtt("").restart(Ending.STOP);
+        MqttTestClient meter = server.newSession(clean("meter"));
+
+        server.advanceUntil("a publish is stored", () -> meter.publish("meters/1", "x".repeat(50_000), 1) == 0);
+
+        assertThat(server.messages(MESSAGES)).isGreaterThan(5);
+    }
+
+    @Test
+    void shouldNotEmptyAQueueOfMessagesThatAnApplicationKeepsAnyway() {
+        limit(Limit.ACCOUNT, LIMIT_BYTES);
+        server.start();
+        leave("absent", "a");
+        server.api(
+                "CONSUMER.CREATE." + MESSAGES + ".audit",
+                "{\"stream_name\":\"$MQTT_msgs\",\"config\":{\"durable_name\":\"audit\",\"ack_policy\":\"explicit\"}}");
+        server.publish("a", 1, "1", "2", "3");
+        MqttTestClient publisher = server.newSession(clean(""));
+
+        assertThat(IntStream.range(0, 100).anyMatch(i -> publisher.publish("b", "x".repeat(20_000), 1) == 0x97))
+                .isTrue();
+
+        assertThat(take(server.resumeSession("absent"), 3)).containsExactly("1", "2", "3");
     }
 
     @ParameterizedTest

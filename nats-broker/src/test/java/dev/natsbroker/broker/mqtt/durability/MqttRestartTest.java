@@ -198,6 +198,7 @@ class MqttRestartTest {
     @Test
     void shouldApplyANewMaximumExpiryToAbsentDevicesAndFreeAFullStore() {
         server.with("accounts { A { jetstream: {max_file: 64KB}, users: [{user: u}] } }, no_auth_user: u")
+                .mqtt("max_queued_bytes: -1")
                 .restart(Ending.STOP);
         server.subscriber("device", "a", 1).disconnect();
         MqttTestClient publisher = server.newSession(clean(""));

@@ -64,8 +64,8 @@ class QueueLimitsTest {
         assertThat(new Findings(server.broker().view()).ofSystem())
                 .filteredOn(finding -> finding.kind() == FindingKind.MQTT_QUEUE_FULL)
                 .singleElement()
-                .satisfies(finding ->
-                        assertThat(finding.cause()).contains("\"absent\" has lost 7 messages at max_queued_messages"));
+                .satisfies(finding -> assertThat(finding.cause())
+                        .contains("\"absent\" has lost 7 messages at mqtt max_queued_messages"));
         MeterRegistry registry = new SimpleMeterRegistry();
         try (BrokerMeters meters = new BrokerMeters(server.broker().view())) {
             meters.bindTo(registry);

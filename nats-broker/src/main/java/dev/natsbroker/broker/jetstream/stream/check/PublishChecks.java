@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a message may be stored. The first check that fails determines the error: record size, sealed stream, message and header
- * size, expectations, duplicate, last id and roll-up, counter, limits. Changes nothing but the check results in the message. Owned by the
+ * size, expectations, duplicate, last id and roll-up, counter, limits. Changes nothing but the check results in the message,
+ * and tells {@link QueueSpace} of it. Owned by the
  * lane.
  */
 public final class PublishChecks {
@@ -64,6 +65,7 @@ public final class PublishChecks {
     private final CounterRule counter;
     private final ScheduleChecks schedules;
     private final SessionReserve reserve;
+    private final QueueSpace queueSpace;
     private final StoredMessage first = new StoredMessage();
     private ApiError error = NONE;
 
@@ -73,6 +75,7 @@ public final class PublishChecks {
         this.ids = ids;
         this.usage = usage;
         this.listeners = listeners;
+        this.queueSpace = new QueueSpace(context, usage);
         this.streamName = context.config().name().getBytes(StandardCharsets.UTF_8);
         this.counter = new CounterRule(context);
         this.schedules = new ScheduleChecks(context);
@@ -247,6 +250,11 @@ public final class PublishChecks {
         return config.allowRollup() && !config.denyPurge();
     }
 
+    /** Makes space for the messages that pass these checks. */
+    public QueueSpace queueSpace() {
+        return queueSpace;
+    }
+
     /** The checks of limits. */
     private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
@@ -261,6 +269,7 @@ public final class PublishChecks {
                 && !listeners.isInterestedIn(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
+        queueSpace.wanted(size);
         if (noSpace != null && !reserve.admits(message, size, noSpace)) {
             return reject(usage.refuse(noSpace));
         }

@@ -1,0 +1,132 @@
+package dev.natsbroker.broker.jetstream.stream.check;
+
+import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the queues of MQTT sessions from filling their stream, its account or the server, which would stop all publishers. While a quarter of
+ * the space is not free, each publish has the longest queues drop some of their oldest messages. Owned by the lane.
+ */
+public final class QueueSpace {
+    /** What a limit counts. */
+    public enum Unit {
+        BYTES,
+        MESSAGES
+    }
+
+    /** The messages that wait for one session. */
+    public interface Queue {
+        /** What {@link #size} returns until the queue has been measured. */
+        long UNKNOWN = -1;
+
+        /** Its size; 0 if it has no limit in this unit, and so drops nothing. */
+        long size(Unit unit);
+
+        /** Drops its oldest messages until it has at most this size. */
+        void cutTo(long size, Unit unit);
+    }
+
+    /** The free space that is wanted is this part of the used space. */
+    private static final int RESERVE_PART = 3;
+
+    /** A cut takes at least this part of the longest queue, because it looks at all queues. */
+    private static final int CUT_PART = 16;
+
+    /** A stream that uses less than this part of the storage is not why that is full. */
+    private static final int NEGLIGIBLE_PART = 16;
+
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final StreamContext context;
+    private final UsageReport usage;
+    private final Set<Queue> queues = new LinkedHashSet<>(0);
+    private long wantedBytes;
+    private long wantedMessages;
+    private boolean isScheduled;
+
+    /** Creates it without queues, as most streams stay. */
+    public QueueSpace(StreamContext context, UsageReport usage) {
+        this.context = context;
+        this.usage = usage;
+    }
+
+    public void add(Queue queue) {
+        queues.add(queue);
+    }
+
+    public void remove(Queue queue) {
+        queues.remove(queue);
+    }
+
+    /** A message of {@code bytes} is to be stored, whether it fits or not. */
+    void wanted(long bytes) {
+        if (queues.isEmpty() || scarceUnit(bytes) == null) {
+            return;
+        }
+        wantedBytes += bytes;
+        wantedMessages++;
+        if (!isScheduled) {
+            isScheduled = true;
+            context.services().lane().execute(this::makeSpace);
+        }
+    }
+
+    private @Nullable Unit scarceUnit(long nextBytes) {
+        StreamConfig config = context.config();
+        long bytes = context.store().bytes();
+        long messages = context.store().messages();
+        long needed = nextBytes
+                + Math.max(bytes / RESERVE_PART, Math.min(bytes, context.host().maxPayload()));
+        boolean refusesNew = config.discard() == DiscardPolicy.NEW;
+        if (refusesNew && config.maxMsgs() > 0 && messages + messages / RESERVE_PART >= config.maxMsgs()) {
+            return Unit.MESSAGES;
+        }
+        boolean fillsStream = refusesNew && config.maxBytes() > 0 && bytes + needed > config.maxBytes();
+        boolean fillsStorage =
+                usage.spaceFor(needed) != null && bytes >= context.host().fileBytesMax() / NEGLIGIBLE_PART;
+        return fillsStream || fillsStorage ? Unit.BYTES : null;
+    }
+
+    private void makeSpace() {
+        Unit unit = context.isActive() ? scarceUnit(wantedBytes / wantedMessages) : null;
+        boolean isInVain = unit != null && !cutLongest(unit, unit == Unit.BYTES ? wantedBytes : wantedMessages);
+        if (isInVain) {
+            context.services().lane().timers().after(PAUSE_NANOS, this::awaitPublishes);
+        } else {
+            awaitPublishes();
+        }
+    }
+
+    private void awaitPublishes() {
+        wantedBytes = 0;
+        wantedMessages = 0;
+        isScheduled = false;
+    }
+
+    /** Returns false if that would not help, because the stream mostly has messages that are in flight, or that other consumers need. */
+    private boolean cutLongest(Unit unit, long wanted) {
+        List<Queue> all = List.copyOf(queues);
+        LongSummaryStatistics sizes =
+                all.stream().mapToLong(queue -> queue.size(unit)).summaryStatistics();
+        if (sizes.getMin() == Queue.UNKNOWN) {
+            return true;
+        }
+        long stored =
+                unit == Unit.BYTES ? context.store().bytes() : context.store().messages();
+        if (2 * sizes.getSum() < stored) {
+            return false;
+        }
+        long longest = sizes.getMax();
+        long cut = Math.min(longest / 2, Math.max(wanted, longest / CUT_PART));
+        all.forEach(queue -> queue.cutTo(longest - cut, unit));
+        return true;
+    }
+}
