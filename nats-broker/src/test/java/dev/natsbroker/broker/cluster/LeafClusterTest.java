@@ -11,6 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A site of three leaf nodes, whose account A is connected to a hub of two servers and imports a service of its account L. */
 class LeafClusterTest {
@@ -130,6 +132,31 @@ class LeafClusterTest {
 
         assertGetJobsOnce(List.of(listener));
         assertGetJobsOnce(List.of(service));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"charge.card", "pay.card"})
+    void shouldImportItOnceInEachOfTwoSitesOfOneNameAndOnceWhenTheyJoin(String subject) {
+        configure(site, conf -> conf.replace("A { users", "A { mappings: { \"pay.>\": \"charge.>\" }, users"));
+        site.subList(1, 3).forEach(other -> network.separate(site.get(0), other));
+        network.servers().forEach(SimulatedServer::start);
+        SimulatedClient north = serviceAt(site.get(0));
+        SimulatedClient south = serviceAt(site.get(1));
+        network.await(
+                "the hub and the routes",
+                () -> site.get(2).subjects("L").contains("charge.card")
+                        && !hub.get(0).others().routes(false).isEmpty()
+                        && site.stream()
+                                .allMatch(each -> each.others().leafNodes(false).size() == 1));
+
+        publishJobs(hub.get(0), subject);
+        assertGetJobsOnce(List.of(north));
+        assertGetJobsOnce(List.of(south));
+
+        network.heal();
+        publishJobs(hub.get(0), subject);
+        assertGetJobsOnce(List.of(north));
+        assertGetJobsOnce(List.of(south));
     }
 
     private SimulatedClient serviceAt(SimulatedServer server) {

@@ -9,8 +9,11 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +26,10 @@ final class LeafInterest {
     private final LeafPeer peer;
     private final OutboundLink link;
     private final Predicate<Subscription> announced;
-    private final byte @Nullable [] importGroup;
     private final List<InterestListener> listeners = new ArrayList<>();
+    private byte @Nullable [] importGroup;
+    /** The subjects of the service imports that were announced in the import group, with their counts. */
+    private final Map<InterestKey, Integer> imports = new LinkedHashMap<>();
     /** What was announced for the sources of the account's mappings. */
     private Set<InterestKey> mapped = Set.of();
 
@@ -45,7 +50,7 @@ final class LeafInterest {
             follow(announced, announcer.listener(this::write));
         } else {
             follow(announced.and(IMPORTS.negate()), announcer.listener(this::write));
-            follow(IMPORTS, announcer.listener((key, count, target) -> write(ofImport(key.subject()), count, target)));
+            follow(IMPORTS, announcer.listener(this::writeImport));
         }
         updateMappings();
     }
@@ -55,12 +60,32 @@ final class LeafInterest {
         peer.account().interest().followAlike(selected, listener);
     }
 
+    /** The queue group of the service imports, or null. */
+    byte @Nullable [] importGroup() {
+        return importGroup;
+    }
+
+    /** Announces the present mappings, and moves the imports to {@code group}. */
+    void update(byte @Nullable [] group) {
+        byte[] before = importGroup;
+        Map<InterestKey, Integer> moving = Arrays.equals(group, before) ? Map.of() : new LinkedHashMap<>(imports);
+        importGroup = group;
+        moving.forEach((key, count) -> write(ofImport(key.subject()), count, link.staged()));
+        updateMappings();
+        moving.keySet().forEach(key -> write(new InterestKey(key.subject(), before, null), 0, link.staged()));
+    }
+
+    private void writeImport(InterestKey key, int count, Staging target) {
+        imports.compute(key, (same, before) -> count == 0 ? null : count);
+        write(ofImport(key.subject()), count, target);
+    }
+
     private InterestKey ofImport(byte[] subject) {
         return new InterestKey(subject, importGroup, null);
     }
 
     /** Messages are mapped on arrival, so interest in a mapping's destination is also interest in its source. */
-    void updateMappings() {
+    private void updateMappings() {
         Set<InterestKey> before = mapped;
         mapped = keysOf(peer.account().mappings());
         mapped.stream().filter(key -> !before.contains(key)).forEach(key -> write(key, 1, link.staged()));

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.cluster.leaf;
 
-import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.GatewayReplies;
@@ -56,9 +55,6 @@ final class LeafLink implements LinkedSink {
     private final @Nullable MappedReplies replies;
 
     private final boolean takesHeaders;
-    /** See {@link #importGroupOf}; null unless this server belongs to a cluster of leaf nodes, and the remote server is its hub. */
-    private final byte @Nullable [] importGroup;
-
     private final LeafInterest announced;
 
     LeafLink(LeafNode node, LeafPeer peer) {
@@ -75,21 +71,27 @@ final class LeafLink implements LinkedSink {
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
-        this.importGroup =
-                peer.isHub() && node.nodes.hasRoutes() ? importGroupOf(node.cluster(), peer.account()) : null;
-        this.announced = new LeafInterest(peer, link, this::counts, importGroup);
+        this.announced = new LeafInterest(peer, link, this::counts, importGroup());
     }
 
     /**
      * The queue group in which the servers of a leaf node cluster announce their service imports to the hub. Each of them has the imports and its
      * own connection, so with plain interest each would get a request and import it. Any hub, nats-server too, sends it to one member of a group.
-     * The name includes the account, because the hub's stream imports can bring one message to several.
+     * The name includes the account, because the hub's stream imports can bring one message to several, and the cluster's id, because each
+     * site must get the message, whatever its name.
      *
      * <p>The sources of mappings are announced in it too. The hub cannot choose the queue groups of a subject that is mapped on arrival, so the
      * server that it names chooses them for the cluster.
+     *
+     * @return null unless this server belongs to a cluster of leaf nodes, and the remote server is its hub
      */
-    private static byte[] importGroupOf(String cluster, Account account) {
-        return ("$IMPORT." + cluster + "." + account.name()).getBytes(StandardCharsets.UTF_8);
+    private byte @Nullable [] importGroup() {
+        if (!peer.isHub() || !node.nodes.hasRoutes()) {
+            return null;
+        }
+        String id = node.nodes.clusterId();
+        String name = "$IMPORT." + node.cluster() + "." + peer.account().name();
+        return (id.isEmpty() ? name : name + '-' + id).getBytes(StandardCharsets.UTF_8);
     }
 
     private MessageSource source(@Nullable QueueNames queues) {
@@ -226,6 +228,7 @@ final class LeafLink implements LinkedSink {
         }
         boolean isRetry = QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info());
         source.forGroupsOnly(isRetry);
+        byte[] importGroup = announced.importGroup();
         source.importedElsewhere(importGroup == null ? isRetry : !arrivedQueues.contains(importGroup));
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
@@ -286,8 +289,8 @@ final class LeafLink implements LinkedSink {
         announced.begin(announcer);
     }
 
-    void announceMappings() {
-        announced.updateMappings();
+    void updateAnnouncements() {
+        announced.update(importGroup());
     }
 
     /** Whether a subscription is announced to the remote server. */

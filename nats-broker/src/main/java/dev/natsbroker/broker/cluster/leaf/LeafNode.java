@@ -62,7 +62,7 @@ abstract class LeafNode extends PeerSession {
         connection.flush();
     }
 
-    /** Applies a change of the configuration, of an account or of the cluster's name. */
+    /** Applies a change of the configuration, of an account or of the cluster's name or id. */
     void refresh() {
         LeafLink established = link;
         if (established == null || isClosing()) {
@@ -72,7 +72,7 @@ abstract class LeafNode extends PeerSession {
         if (established.peer().isHub() && !cluster.equals(nodes.clusterOrServer())) {
             connection.close(CloseReason.CLUSTER_NAME_CONFLICT);
         } else {
-            established.announceMappings();
+            established.updateAnnouncements();
         }
     }
 

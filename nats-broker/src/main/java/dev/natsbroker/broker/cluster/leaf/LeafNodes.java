@@ -65,6 +65,7 @@ public final class LeafNodes implements AutoCloseable {
     private final PeerLimits limits;
     private final Supplier<ConnectionAdmission> admission;
     private final Supplier<@Nullable String> cluster;
+    private final Supplier<String> clusterId;
     private final JetStreamExtension extension;
     private final LeafRemotes remotes;
     private volatile @Nullable TlsSetup tls;
@@ -85,6 +86,7 @@ public final class LeafNodes implements AutoCloseable {
      * @param self the INFO fields that this server sends to all other servers
      * @param admission supplies the current admission, which is replaced on each change
      * @param cluster the name of this server's cluster; null for a standalone server
+     * @param clusterId distinguishes that cluster from others of its name; may be empty
      * @throws BindFailedException if the address cannot be listened on
      * @throws IllegalArgumentException if a configured file or key is invalid
      */
@@ -94,6 +96,7 @@ public final class LeafNodes implements AutoCloseable {
             PeerHost host,
             Supplier<ConnectionAdmission> admission,
             Supplier<@Nullable String> cluster,
+            Supplier<String> clusterId,
             JetStreamExtension extension) {
         LeafNodeOptions leafs = options.leafNodes();
         this.host = host;
@@ -113,6 +116,7 @@ public final class LeafNodes implements AutoCloseable {
                 Objects.requireNonNullElse(leafs.authTimeout(), DEFAULT_TIMEOUT));
         this.admission = admission;
         this.cluster = cluster;
+        this.clusterId = clusterId;
         this.extension = extension;
         this.tls = tlsOfPort(options, host);
         this.compression = leafs.compression();
@@ -148,7 +152,7 @@ public final class LeafNodes implements AutoCloseable {
         watcher = newWatcher;
     }
 
-    /** Applies a change of the configuration, of an account or of the cluster's name to the open connections. */
+    /** Applies a change of the configuration, of an account or of the cluster's name or id to the open connections. */
     public void refresh() {
         open.forEach(node -> node.connection().loop().run(() -> {
             node.refresh();
@@ -199,6 +203,10 @@ public final class LeafNodes implements AutoCloseable {
     /** The cluster name that this server reports; its own name if it is standalone. */
     String clusterOrServer() {
         return Objects.requireNonNullElse(cluster.get(), info.serverName());
+    }
+
+    String clusterId() {
+        return clusterId.get();
     }
 
     /** Whether other servers may be connected to this one by routes; leaf nodes that only share a cluster name are kept apart. */

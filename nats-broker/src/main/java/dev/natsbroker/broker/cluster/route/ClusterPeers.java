@@ -82,7 +82,15 @@ final class ClusterPeers {
 
     /** Sends INFO to each server, over one of its routes. */
     void broadcast(PeerHandshake info) {
-        all().forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.sendInfo(info)));
+        all().forEach(peer -> send(peer, info));
+    }
+
+    void broadcastExcept(String serverId, PeerHandshake info) {
+        all().stream().filter(peer -> !peer.id().equals(serverId)).forEach(peer -> send(peer, info));
+    }
+
+    private static void send(ClusterPeer peer, PeerHandshake info) {
+        peer.routes().stream().findFirst().ifPresent(route -> route.sendInfo(info));
     }
 
     /** Closes the inbound routes whose certificate {@code login} no longer admits. */

@@ -26,4 +26,7 @@ public interface RouteEvents {
 
     /** The cluster name has changed: servers without a configured name adopt that of their peers. */
     void clusterNamed(String name);
+
+    /** {@link Routes#clusterId} has changed. */
+    void clusterIdChanged();
 }

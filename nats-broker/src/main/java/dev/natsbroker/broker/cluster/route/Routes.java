@@ -45,6 +45,7 @@ public final class Routes implements AutoCloseable {
             subscription -> subscription.sink().isAnnounced();
 
     private static final int NAME_LENGTH = 22;
+    private static final int ID_LENGTH = 8;
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The delay after the other server has rejected a route: it may have been busy, or differ in its configuration. */
@@ -69,6 +70,7 @@ public final class Routes implements AutoCloseable {
     private final RouteDialers dialers;
     private final AccountPins pins;
     private volatile ClusterName name;
+    private final ClusterId id;
     private final AtomicReference<PeerHandshake> info;
     private volatile GatewayReplies.Listener gatewayReplies = GatewayReplies.Listener.NONE;
     private boolean isStopped;
@@ -91,6 +93,7 @@ public final class Routes implements AutoCloseable {
         // In a super-cluster, the cluster name defaults to the gateway name by which other clusters know it.
         String configured = cluster.name() == null ? options.gateway().name() : cluster.name();
         this.name = new ClusterName(configured == null ? host.randomName(NAME_LENGTH) : configured, configured == null);
+        this.id = new ClusterId(host.clock().now(), host.randomName(ID_LENGTH));
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
         this.peers = new ClusterPeers(events);
@@ -125,7 +128,7 @@ public final class Routes implements AutoCloseable {
 
     /** This server's INFO. */
     PeerHandshake introduction() {
-        return name.addTo(info.get());
+        return id.addTo(name.addTo(info.get()));
     }
 
     /** This server's CONNECT. */
@@ -208,6 +211,7 @@ public final class Routes implements AutoCloseable {
         }
         peers.add(peer);
         peer.put(route);
+        agreeOnId(said);
         if (present != null) {
             present.connection().requestClose(CloseReason.DUPLICATE_ROUTE);
         }
@@ -237,6 +241,18 @@ public final class Routes implements AutoCloseable {
             host.log().info("Cluster name updated to " + other.text());
             peers.closeAll(CloseReason.CLUSTER_NAME_CONFLICT);
             events.clusterNamed(other.text());
+        }
+    }
+
+    /** Called with the INFO of a server that has joined, has changed, or has left. */
+    private void agreeOnId(PeerHandshake said) {
+        String before = id.text();
+        if (id.adopt(said)) {
+            peers.broadcastExcept(said.serverId(), introduction());
+        }
+        id.connectedTo(peers.all());
+        if (!id.text().equals(before)) {
+            events.clusterIdChanged();
         }
     }
 
@@ -277,6 +293,7 @@ public final class Routes implements AutoCloseable {
         boolean isWanted = reason != CloseReason.ROUTE_REMOVED;
         if (peer != null && wasInUse && !peer.isConnected()) {
             peers.remove(peer);
+            agreeOnId(peer.info());
             if (isWanted && !isStopped && !peer.isLeaving()) {
                 lostPeers.lost(peer, route);
                 lookFor(peer, route);
@@ -323,6 +340,7 @@ public final class Routes implements AutoCloseable {
             openNext(pins.informed(route, sender, said, settings), sender, dialer -> dialer.start(0));
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
+            agreeOnId(said);
             peers.publishUrls();
         } else if (!isStopped
                 && !said.serverId().isEmpty()
@@ -451,6 +469,11 @@ public final class Routes implements AutoCloseable {
     /** The name of the cluster. */
     public String clusterName() {
         return name.text();
+    }
+
+    /** What distinguishes the cluster from others of its name; may be empty. Any thread. */
+    public String clusterId() {
+        return id.text();
     }
 
     /** All connections, for monitoring. Any thread. */

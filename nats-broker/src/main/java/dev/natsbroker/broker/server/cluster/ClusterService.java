@@ -121,7 +121,8 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     private LeafNodes openLeafNodes(Supplier<ConnectionAdmission> admission) {
         LeafNodeOptions options = broker.options().leafNodes();
-        LeafNodes opened = new LeafNodes(broker.options(), self(), host, admission, this::clusterName, extension);
+        LeafNodes opened =
+                new LeafNodes(broker.options(), self(), host, admission, this::clusterName, this::clusterId, extension);
         InetSocketAddress address = opened.address();
         if (address != null) {
             host.log()
@@ -368,6 +369,15 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public void clusterNamed(String name) {
         clients.announce();
         leafNodes.refresh();
+    }
+
+    @Override
+    public void clusterIdChanged() {
+        leafNodes.refresh();
+    }
+
+    private String clusterId() {
+        return routes == null ? "" : routes.clusterId();
     }
 
     @Override

@@ -1,0 +1,47 @@
+package dev.natsbroker.broker.cluster.route;
+
+import dev.natsbroker.broker.cluster.PeerHandshake;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Distinguishes a cluster from others of the same name, as sites have that are set up from one template. Each server starts with an id of its
+ * own, and adopts an older one of a peer. So the id lasts while servers come and go. Changed on the event loop of {@link Routes}.
+ */
+final class ClusterId {
+    private static final String FIELD = "jvm_cluster_id";
+
+    private volatile String oldest;
+    private volatile boolean hasPeerWithout;
+
+    ClusterId(Instant started, String random) {
+        this.oldest = "%012x%s".formatted(started.toEpochMilli(), random);
+    }
+
+    /** The id on which the connected servers agree; empty while one of release 0.4.0 or earlier is among them. Any thread. */
+    String text() {
+        return hasPeerWithout ? "" : oldest;
+    }
+
+    /** Returns whether it has adopted the id in the INFO of a peer. */
+    boolean adopt(PeerHandshake said) {
+        String other = said.text(FIELD);
+        boolean isOlder =
+                !other.isEmpty() && other.compareTo(oldest) < 0 && other.chars().allMatch(Character::isLetterOrDigit);
+        if (isOlder) {
+            oldest = other;
+        }
+        return isOlder;
+    }
+
+    void connectedTo(List<ClusterPeer> peers) {
+        hasPeerWithout = peers.stream()
+                .map(ClusterPeer::info)
+                .anyMatch(info -> info.is(RouteChecks.IMPORT_GROUP_FIELD)
+                        && info.text(FIELD).isEmpty());
+    }
+
+    PeerHandshake addTo(PeerHandshake info) {
+        return info.with(FIELD, oldest);
+    }
+}
