@@ -18,6 +18,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Subjects;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
@@ -280,6 +281,12 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     @Nullable
     String settledIp() {
         return label.isAddressSettled() ? label.ip() : null;
+    }
+
+    /** Callable from any thread. */
+    void warnOfDeniedDelivery(String subject) {
+        log().warn(label() + "A consumer's message on " + Subjects.quote(subject)
+                + " is not delivered, because the user's permissions deny it. Further ones are not logged");
     }
 
     /** Names the authenticated client in its log lines. */

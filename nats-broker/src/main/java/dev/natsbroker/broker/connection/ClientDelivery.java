@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -15,6 +17,7 @@ final class ClientDelivery implements ClientSink, PackSink {
     private final ClientSession session;
     private final Login login;
     private final OutboundLink link;
+    private volatile boolean hasReportedDenial;
 
     ClientDelivery(ClientConnection connection, ClientSession session, Login login) {
         this.connection = connection;
@@ -25,7 +28,12 @@ final class ClientDelivery implements ClientSink, PackSink {
 
     @Override
     public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
-        if (subscription.isClosed() || connection.isClosing() || denies(message, subscription)) {
+        if (subscription.isClosed() || connection.isClosing()) {
+            return false;
+        }
+        if (denies(message, subscription)) {
+            batch.denied();
+            reportDenial(message);
             return false;
         }
         Staging target = link.staging(batch);
@@ -51,6 +59,15 @@ final class ClientDelivery implements ClientSink, PackSink {
             link.loop().run(() -> session.subscriptionDone(subscription));
         }
         return true;
+    }
+
+    /** A consumer on another server does not learn that its delivery ends here. */
+    private void reportDenial(Message message) {
+        if (message.isShownAsAnother() && message.hasReply() && !hasReportedDenial) {
+            hasReportedDenial = true;
+            connection.warnOfDeniedDelivery(
+                    new String(message.shownBuffer(), message.shownOffset(), message.shownLength(), UTF_8));
+        }
     }
 
     @Override

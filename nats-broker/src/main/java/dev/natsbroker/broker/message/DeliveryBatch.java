@@ -19,6 +19,7 @@ public final class DeliveryBatch {
     private final List<BatchedOutput> touched = new ArrayList<>();
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
     private long stallNanos;
+    private long denials;
     private byte[] subjectSpace = new byte[256];
     private @Nullable SuccessorMarks marks;
 
@@ -89,6 +90,16 @@ public final class DeliveryBatch {
             outputs.get(i).flush(this);
         }
         outputs.clear();
+    }
+
+    /** Records that the permissions of a receiver have denied a message. */
+    public void denied() {
+        denials++;
+    }
+
+    /** How often that has happened on this thread. */
+    public long denials() {
+        return denials;
     }
 
     /** Requests the publisher to pause for {@code nanos} because a receiver is filling up. */

@@ -48,6 +48,9 @@ public interface Publisher {
         return null;
     }
 
+    /** Grows whenever the permissions of a receiver on this server deny a message of this thread. */
+    long denials();
+
     /** The stall time that slow receivers requested since the last call, 0 if none. */
     long takeStallNanos();
 }

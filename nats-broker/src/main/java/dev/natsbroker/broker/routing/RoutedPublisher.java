@@ -92,6 +92,11 @@ public final class RoutedPublisher implements Publisher {
     }
 
     @Override
+    public long denials() {
+        return router.batch().denials();
+    }
+
+    @Override
     public long takeStallNanos() {
         return stallNanos.getAsLong();
     }

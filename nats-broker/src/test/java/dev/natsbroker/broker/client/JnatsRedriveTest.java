@@ -13,6 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A redrive where it meets limits, other readers, restarts and the dead letters of clients. */
 @Tag("full")
@@ -64,10 +67,14 @@ class JnatsRedriveTest {
     private List<String> answerAll(String ack) throws InterruptedException {
         List<Message> messages = client.fetch("S", "c");
         messages.forEach(message -> client.answer(message, ack));
-        Await.until("nothing is held", () -> !client.info("c").has("num_dead_letters_held"));
+        awaitNoneHeld();
         return messages.stream()
                 .map(message -> new String(message.getData(), StandardCharsets.UTF_8))
                 .toList();
+    }
+
+    private void awaitNoneHeld() {
+        Await.until("nothing is held", () -> !client.info("c").has("num_dead_letters_held"));
     }
 
     private void awaitDeadLetters(int count) {
@@ -173,6 +180,92 @@ class JnatsRedriveTest {
         client.redrive("{'unverified':'s.*'}");
         assertThat(answerAll("+ACK")).containsExactly("s.1");
         awaitDeadLetters(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"workqueue,+ACK", "workqueue,+TERM", "workqueue,+TERM dead letter: x", "interest,+ACK"})
+    void shouldLeaveTheMessagesThatHaveItsSequenceInANewStream(String retention, String ack)
+            throws InterruptedException {
+        String settings = ",'retention':'" + retention + "'";
+        String mails = ",'filter_subject':'s.mail'" + DEAD_LETTERS;
+        create(settings, mails);
+        client.publish("s.mail", "s.mail", "s.mail");
+        answerAll("+TERM");
+        client.ask("$JS.API.STREAM.DELETE.S", "");
+        create(settings, mails);
+        client.consumer("S", "invoices", ",'filter_subject':'s.invoice'");
+        client.publish("s.invoice", "s.invoice");
+        if (retention.equals("workqueue")) {
+            client.ask("$JS.API.CONSUMER.DELETE.S.invoices", "");
+        }
+
+        assertThat(client.redrive("{'unverified':'s.>'}").path("reason").asString())
+                .endsWith("has never had message 3");
+        client.ask("$JS.API.STREAM.MSG.DELETE.S", "{'seq':1}");
+        restart();
+        List<Message> redriven = client.fetch("S", "c");
+        redriven.forEach(message -> client.answer(message, ack));
+        awaitNoneHeld();
+        redriven.forEach(message -> client.answer(message, "+ACK"));
+
+        assertThat(redriven).map(Message::getSubject).containsExactly("s.mail", "s.mail");
+        assertThat(client.count("S")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'max_msgs':2",
+                "'max_msgs':2,'deny_delete':true",
+                "'max_bytes':900",
+                "'max_msgs_per_subject':2,'discard_new_per_subject':true"
+            })
+    void shouldKeepTheEarlierDeadLetterIfTheStreamIsTooFullForTheNext(String limit) throws InterruptedException {
+        fillDeadLetters(limit);
+
+        client.redrive("");
+        assertThat(answerTwo("+TERM")).containsExactly("s.1", "s.2");
+        awaitRemovals();
+
+        assertThat(client.count("DEAD")).isEqualTo(2);
+        client.redrive("");
+        assertThat(answerTwo("+ACK")).containsExactly("s.1", "s.2");
+    }
+
+    @Test
+    void shouldRedriveToAConsumerThatHeldMessagesHaveStopped() throws InterruptedException {
+        fillDeadLetters("'max_msgs':2");
+        client.publish("s.3", "s.4");
+        answerTwo("+TERM");
+
+        client.redrive("");
+
+        assertThat(answerTwo("+ACK")).containsExactly("s.1", "s.2");
+        awaitNoneHeld();
+        assertThat(client.fetch("DEAD", "reader"))
+                .map(letter -> letter.getHeaders().getFirst("Nats-Dead-Letter-Subject"))
+                .containsExactlyInAnyOrder("s.3", "s.4");
+    }
+
+    private void fillDeadLetters(String limit) throws InterruptedException {
+        client.stream("CREATE", "DEAD", ",'discard':'new'," + limit);
+        client.consumer("DEAD", "reader", "");
+        client.stream("CREATE", "S", ",'retention':'workqueue'");
+        client.consumer("S", "c", ",'max_ack_pending':2" + DEAD_LETTERS);
+        client.publish("s.1", "s.2");
+        answerTwo("+TERM");
+        awaitNoneHeld();
+    }
+
+    /** A fetch of all would not end at {@code max_ack_pending}. */
+    private List<String> answerTwo(String ack) throws InterruptedException {
+        List<Message> messages = new ArrayList<>();
+        Subscription inbox = client.connection().subscribe(client.connection().createInbox());
+        client.connection().publish("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.getSubject(), new byte[] {'2'});
+        messages.add(inbox.nextMessage(Await.LIMIT));
+        messages.add(inbox.nextMessage(Await.LIMIT));
+        messages.forEach(message -> client.answer(message, ack));
+        return messages.stream().map(Message::getSubject).toList();
     }
 
     @Test

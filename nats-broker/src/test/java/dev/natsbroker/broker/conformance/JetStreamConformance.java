@@ -30,8 +30,11 @@ abstract class JetStreamConformance {
 
     @BeforeAll
     void startServer(@TempDir Path directory) {
-        server = TestServer.start(
-                "server_name: s", "jetstream { store_dir: \"" + directory + "\" }", String.join("\n", conf()));
+        server = start("server_name: s\njetstream { store_dir: \"" + directory + "\" }\n" + String.join("\n", conf()));
+    }
+
+    TestServer start(String conf) {
+        return TestServer.start(conf);
     }
 
     @AfterAll

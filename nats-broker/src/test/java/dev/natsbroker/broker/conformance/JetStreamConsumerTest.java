@@ -159,6 +159,22 @@ class JetStreamConsumerTest extends JetStreamConformance {
         assertThat(js.info("D76", "C").path("num_ack_pending").asInt()).isZero();
     }
 
+    @Test
+    void shouldIgnoreAnAckForAnotherDomain() {
+        // given
+        js.stream("D77", "");
+        js.publish("D77.a", "x");
+        js.consumer("D77", "C", "");
+        String subject = withScope(js.fetch("D77", "C"));
+
+        // when
+        js.post(subject.replace("._.", ".edge."), "+ACK");
+        js.ask(subject, "+WPI");
+
+        // then
+        assertThat(js.info("D77", "C").path("num_ack_pending").asInt()).isOne();
+    }
+
     /** The subject as servers write it whose {@code js_ack_fc_v2} is on: with the domain and the account's hash. */
     private static String withScope(JetStreamWire.Message message) {
         return "$JS.ACK._." + ShortHash.of("$G") + message.reply().substring("$JS.ACK".length());

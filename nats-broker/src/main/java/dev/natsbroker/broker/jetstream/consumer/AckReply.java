@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Parses in place; reused for each message, owned by the lane.
  */
 final class AckReply {
+    /** The year 2000. What a tool makes up for the time is less: 0, 1, or a time in a coarser unit. */
+    private static final long TIME_MIN = 946_684_800_000_000_000L;
+
     long deliveries;
     long streamSequence;
     long consumerSequence;
+    long timeNanos;
 
     /**
      * The part of a consumer's ack subjects that precedes their {@link DeliveryNumbers}.
@@ -29,7 +33,7 @@ final class AckReply {
     }
 
     /**
-     * Parses the delivery count and sequences from the subject of an ack.
+     * Parses the delivery count, sequences and time from the subject of an ack.
      *
      * @return false if it is not an ack subject
      */
@@ -47,7 +51,14 @@ final class AckReply {
         at = stop + 1;
         stop = tokenEnd(subject, at, end);
         consumerSequence = Digits.parse(subject, at, stop - at);
+        at = stop + 1;
+        timeNanos = Digits.parse(subject, at, tokenEnd(subject, at, end) - at);
         return deliveries >= 0 && streamSequence > 0 && consumerSequence >= 0;
+    }
+
+    /** Whether a tool has composed the subject, which then means whatever message has the sequence. */
+    boolean isHandMade() {
+        return timeNanos < TIME_MIN;
     }
 
     private static int tokenEnd(byte[] bytes, int start, int end) {

@@ -2,9 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
-import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
-import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.message.BulkAck;
@@ -36,6 +34,7 @@ final class AckTracker {
     private final PendingMessages pending;
     private final Redelivery redelivery;
     private final ConsumerAdvisories advisories;
+    private final AckCheck check;
     private final DoubleAcks answers;
     private final NextTaker requests;
     private final AckReply reply = new AckReply();
@@ -43,11 +42,15 @@ final class AckTracker {
     private int samplePercent;
     private boolean hasAcked;
 
+    /** Whether the ack in {@link #reply} is known to be for this consumer's message. If not, it acknowledges nothing. */
+    private boolean isOwn;
+
     AckTracker(
             ConsumerContext context,
             ConsumerExtensions extensions,
             Redelivery redelivery,
             ConsumerAdvisories advisories,
+            AckCheck check,
             DoubleAcks answers,
             NextTaker requests) {
         this.context = context;
@@ -56,6 +59,7 @@ final class AckTracker {
         this.pending = state.pending();
         this.redelivery = redelivery;
         this.advisories = advisories;
+        this.check = check;
         this.answers = answers;
         this.requests = requests;
         configured();
@@ -86,12 +90,17 @@ final class AckTracker {
         context.state.ackedAt(context.clock.epochNanos());
     }
 
-    /** Processes one ack. */
-    void take(Message message) {
+    /** Processes one ack; returns false if it is malformed, or for another consumer of the same name. */
+    boolean take(Message message) {
         byte[] bytes = message.buffer();
         if (!reply.read(bytes, message.subjectOffset(), message.subjectLength())) {
-            return;
+            return false;
         }
+        AckCheck.Verdict verdict = check.verdictOn(reply, message.hasReply());
+        if (verdict == AckCheck.Verdict.FOREIGN) {
+            return false;
+        }
+        isOwn = verdict == AckCheck.Verdict.OWN;
         int offset = message.bodyOffset() + message.headersLength();
         int length = message.bodyLength() - message.headersLength();
         boolean answer = true;
@@ -115,6 +124,7 @@ final class AckTracker {
         if (answer && message.hasReply()) {
             answers.add(bytes, message.replyOffset(), message.replyLength());
         }
+        return true;
     }
 
     /** Acknowledges a message; returns whether the ack may be confirmed, which it is not for a message that was never delivered. */
@@ -125,6 +135,8 @@ final class AckTracker {
         }
         if (policy == AckPolicy.EXPLICIT) {
             return acknowledgeOne(sequence, hasSucceeded);
+        } else if (!isOwn) {
+            return sequence < firstPending();
         } else if (consumerSequence > state.floorConsumer() && sequence > state.floorStream()) {
             acknowledgeAll(sequence, consumerSequence);
             if (hasSucceeded) {
@@ -168,18 +180,25 @@ final class AckTracker {
 
     private boolean acknowledgeOne(long sequence, boolean hasSucceeded) {
         int entry = pending.find(sequence);
-        if (entry != PendingMessages.NONE) {
-            if (pending.isDeferred(entry) || pending.isDead(entry)) {
-                return false; // too early, or too late: its dead letter may be stored already
+        if (entry == PendingMessages.NONE) {
+            if (isOwn) {
+                context.doneAgain(sequence, reply.isHandMade() ? 0 : reply.timeNanos);
             }
-            if (hasSucceeded && pending.isPending(entry)) {
-                sample(entry);
-                context.progress.succeeded();
-            }
-            context.settle(entry);
-            hasAcked = true;
+            return true;
         }
-        context.done(sequence);
+        if (!isOwn || pending.isDeferred(entry) || pending.isDead(entry)) {
+            return false; // too early, or too late: its dead letter may be stored already
+        }
+        if (hasSucceeded && pending.isPending(entry)) {
+            sample(entry);
+            context.progress.succeeded();
+        }
+        boolean releases = context.releasesStored(sequence);
+        context.settle(entry);
+        hasAcked = true;
+        if (releases) {
+            context.done(sequence);
+        }
         return true;
     }
 
@@ -296,21 +315,16 @@ final class AckTracker {
         return true;
     }
 
-    /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed, and the kept ones that it covers. */
-    void purged(byte[] filter, long toSequence) {
+    /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed, unless the consumer has a copy. */
+    void purged(long toSequence) {
         for (int entry = pending.limit() - 1; entry >= 0; entry--) {
             if (entry < pending.limit()
                     && pending.isUsed(entry)
                     && pending.sequence(entry) <= toSequence
                     && !context.store.has(pending.sequence(entry))
-                    && !isKeptOutside(filter, pending.sequence(entry))) {
-                state.ack(entry);
+                    && state.kept(pending.sequence(entry)) == null) {
+                context.drop(entry, "it was purged");
             }
         }
-    }
-
-    private boolean isKeptOutside(byte[] filter, long sequence) {
-        KeptMessage kept = state.kept(sequence);
-        return kept != null && !SubjectFilter.of(filter).matches(kept.bytes(), 0, kept.subjectLength());
     }
 }

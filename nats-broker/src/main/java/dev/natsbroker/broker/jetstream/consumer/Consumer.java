@@ -80,6 +80,7 @@ public final class Consumer implements StreamListener {
         this.push = new PushDelivery(context, statuses, flowControl, schedule);
         this.redelivery = new Redelivery(context, extensions, advisories, schedule);
         this.answers = new DoubleAcks(context);
+        AckCheck check = new AckCheck(context);
         this.inbound = new ConsumerInbound(
                 context,
                 statuses,
@@ -87,10 +88,10 @@ public final class Consumer implements StreamListener {
                 push,
                 flowControl,
                 schedule,
-                next -> new AckTracker(context, extensions, redelivery, advisories, answers, next));
+                next -> new AckTracker(context, extensions, redelivery, advisories, check, answers, next));
         this.acks = inbound.acks();
-        this.delivery =
-                new Delivery(context, extensions, pendingCount, redelivery, requests, group, push, schedule, ackScope);
+        this.delivery = new Delivery(
+                context, extensions, pendingCount, redelivery, requests, group, push, check, schedule, ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
@@ -198,15 +199,15 @@ public final class Consumer implements StreamListener {
     /** Answers a redrive. The outcome is durable at the consumer's {@link #position}. */
     public RedriveOutcome offer(RedriveOffer offer) {
         RedriveOutcome outcome = new RedriveIntake(context, extensions, pendingCount).answer(offer);
-        if (offer.letter() != null) {
+        if (offer.letter() != null || outcome.kind() == RedriveOutcome.Kind.SKIPPED) {
             schedule();
         }
         return outcome;
     }
 
-    /** Called before a client's request deletes a message. */
-    public void beforeDelete(long sequence) {
-        extensions.beforeDelete(sequence);
+    /** Called before a client's request deletes a message, and with {@code erase} all its copies. */
+    public void beforeDelete(long sequence, boolean erase) {
+        extensions.beforeDelete(sequence, erase);
     }
 
     /** Its configuration, with the extensions that are in force. */
@@ -304,7 +305,7 @@ public final class Consumer implements StreamListener {
             return;
         }
         int before = state.pending().pendingCount();
-        acks.purged(filter, toSequence);
+        acks.purged(toSequence);
         long next = new StartPosition(context).afterPurge(filter, first);
         state.raiseFloor(next);
         if (state.pending().pendingCount() < before) {
@@ -420,6 +421,7 @@ public final class Consumer implements StreamListener {
     public long reset(long sequence) {
         long from = new ResetRules(context).check(sequence);
         acks.settle(); // otherwise an ack in this batch would count as activity after the reset
+        extensions.abandonHeld("the consumer was reset");
         extensions.rewind(from, sequence == 0);
         state.start(from, 0);
         redelivery.reset();
@@ -449,6 +451,7 @@ public final class Consumer implements StreamListener {
     }
 
     private void deleted() {
+        extensions.abandonHeld("the consumer was deleted");
         close("409 Consumer Deleted", false);
         advisories.deleted();
     }

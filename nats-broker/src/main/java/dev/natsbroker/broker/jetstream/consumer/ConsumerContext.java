@@ -48,6 +48,7 @@ final class ConsumerContext {
     private volatile ConsumerConfig config;
     private SubjectFilter filter;
     private long reportedKeptBytes;
+    private final StoredMessage stored = new StoredMessage();
 
     @SuppressWarnings("this-escape") // the cursor only keeps the reference
     ConsumerContext(
@@ -174,11 +175,54 @@ final class ConsumerContext {
     /** Stops delivering a message that stays unacknowledged. If it was redriven, its dead letter stays too. */
     void exhaust(int entry) {
         long sequence = state.pending().sequence(entry);
-        if (state.kept(sequence) == null || store.has(sequence)) {
+        if (state.kept(sequence) == null || isCopyOfStored(sequence)) {
             state.exhaust(entry);
         } else {
             state.ack(entry); // no removal from the stream would end it
         }
+    }
+
+    /** Forgets a message that no longer exists. If it was held, the log says why it gets no dead letter. */
+    void drop(int entry, String why) {
+        if (state.pending().isDead(entry)) {
+            warnOfNoDeadLetter(state.pending().sequence(entry), why);
+        }
+        state.ack(entry);
+    }
+
+    void warnOfNoDeadLetter(long sequence, String why) {
+        warn("writes no dead letter of message " + sequence + ": " + why + " while it was held");
+    }
+
+    /** Whether it has a copy of the stream's message. A message that was redriven from an earlier stream has only the same sequence. */
+    boolean isCopyOfStored(long sequence) {
+        KeptMessage kept = state.kept(sequence);
+        return kept != null && store.read(sequence, stored) && kept.isCopyOf(stored);
+    }
+
+    /** Whether {@link #done} is due when this pending message ends. */
+    boolean releasesStored(long sequence) {
+        if (state.kept(sequence) == null || isKeptByLimits() || isCopyOfStored(sequence)) {
+            return true;
+        }
+        // The redriven message has made the consumer seem to need the stream's message too.
+        return stream.config().retention() == RetentionPolicy.INTEREST
+                && store.readSubject(sequence, stored)
+                && matchesStored();
+    }
+
+    /** Repeats {@link #done}, which a crash may have undone, for a message of its own with this timestamp; 0 for any. */
+    void doneAgain(long sequence, long timeNanos) {
+        if (!isKeptByLimits()
+                && store.read(sequence, stored)
+                && matchesStored()
+                && (timeNanos == 0 || timeNanos == stored.timeNanos())) {
+            done(sequence);
+        }
+    }
+
+    private boolean matchesStored() {
+        return filter.matches(stored.buffer(), stored.subjectOffset(), stored.subjectLength());
     }
 
     /** Notifies the stream that this consumer no longer needs a message. */

@@ -130,13 +130,13 @@ final class ConsumerExtensions {
     }
 
     /** A client that has stored the dead letter of an exhausted message can only delete that from a work queue. */
-    void beforeDelete(long sequence) {
+    void beforeDelete(long sequence, boolean erase) {
         int entry = context.state.pending().find(sequence);
         if (entry == PendingMessages.NONE) {
             return;
         }
-        if (context.state.kept(sequence) != null) {
-            context.state.ack(entry);
+        if (erase && context.isCopyOfStored(sequence)) {
+            context.drop(entry, "it was erased");
             schedule.run();
         } else if (!context.state.pending().isPending(entry)
                 && context.stream.config().retention() == RetentionPolicy.WORK_QUEUE
@@ -164,6 +164,18 @@ final class ConsumerExtensions {
     /** Takes a failed message; returns false if the consumer writes no dead letters. */
     boolean deadLetter(int entry, TermReason reason) {
         return deadLetters != null && deadLetters.take(entry, reason);
+    }
+
+    /** See {@link DeadLetterWriter#returnToLetter}. */
+    boolean returnToLetter(UUID digest) {
+        return deadLetters != null && deadLetters.returnToLetter(digest);
+    }
+
+    /** Names the held messages in the log, because they are about to be forgotten. */
+    void abandonHeld(String why) {
+        if (deadLetters != null) {
+            deadLetters.abandon(why);
+        }
     }
 
     int heldCount() {

@@ -45,8 +45,7 @@ final class ConsumerInbound {
 
     /** Processes an ack whose subject names this consumer. */
     void receiveAck(Message message) {
-        if (context.isOpen && context.hasAckSubjects() && !context.consumerStore.hasFailed()) {
-            acks.take(message);
+        if (context.isOpen && context.hasAckSubjects() && !context.consumerStore.hasFailed() && acks.take(message)) {
             hasAcks = true;
             schedule.run();
         }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,8 @@ final class DeadLetterWriter {
 
     private record Held(long sequence, DeadLetterState.Failure failure) {}
 
-    private record Attempt(Held held, UUID digest) {}
+    /** @param earlier the digest of the dead letter from which the message was redriven; null if it was not */
+    private record Attempt(Held held, UUID digest, @Nullable UUID earlier) {}
 
     private record Ack(@Nullable RawJson error, @Nullable String stream, long seq) {}
 
@@ -54,6 +56,9 @@ final class DeadLetterWriter {
 
     /** Those of them that were published since the last retry. */
     private final Map<String, Attempt> window = new LinkedHashMap<>();
+
+    /** The reply subjects of redriven messages whose last attempt was rejected, by the digests of their earlier dead letters. */
+    private final Map<UUID, String> rejected = new HashMap<>();
 
     private final String inbox;
     private @Nullable Subscription replies;
@@ -79,8 +84,34 @@ final class DeadLetterWriter {
     void configured() {
         subject = context.deadLetterSubject();
         if (subject == null) {
+            abandon("the dead letter subject was removed");
             List.copyOf(failures().keySet()).forEach(sequence -> context.exhaust(pending.find(sequence)));
         }
+    }
+
+    /** Names the held messages in the log. */
+    void abandon(String why) {
+        failures().keySet().forEach(sequence -> context.warnOfNoDeadLetter(sequence, why));
+    }
+
+    /**
+     * Gives up a redriven message whose new dead letter is rejected, so that its earlier one stays. Otherwise, in a full stream, each of the
+     * two would wait for the other. Returns whether it has.
+     *
+     * @param earlier the digest of a dead letter that is known to be still stored
+     */
+    boolean returnToLetter(UUID earlier) {
+        String reply = rejected.remove(earlier);
+        Attempt attempt = reply == null ? null : attempts.get(reply);
+        if (attempt == null || !isCurrent(attempt.held)) {
+            return false;
+        }
+        attempts.remove(reply);
+        window.remove(reply);
+        context.warn("keeps the earlier dead letter of message " + attempt.held.sequence + ", which has failed again ("
+                + attempt.held.failure.cause() + "): " + Subjects.quote(error));
+        context.state.ack(pending.find(attempt.held.sequence));
+        return true;
     }
 
     int heldCount() {
@@ -157,7 +188,7 @@ final class DeadLetterWriter {
             return; // it was damaged, and the read has removed it
         }
         if (!exists) {
-            context.state.ack(entry);
+            context.drop(entry, "it was removed from the stream");
             schedule.run();
         } else if (DeadLetter.copyOf(message).hasPassed(context.streamName, context.name)) {
             context.warn("leaves message " + held.sequence + " in its stream: it is the consumer's own dead letter, so "
@@ -178,7 +209,9 @@ final class DeadLetterWriter {
                 + held.sequence
                 + '.'
                 + Integer.toHexString(held.failure.id().hashCode());
-        Attempt attempt = new Attempt(held, letter.digest());
+        KeptMessage kept = context.state.kept(held.sequence);
+        Attempt attempt = new Attempt(held, letter.digest(), kept == null ? null : kept.deadLetter());
+        rejected.remove(attempt.earlier); // this attempt may succeed
         attempts.put(reply, attempt);
         window.put(reply, attempt);
         windowBytes += letter.headers().length + letter.payload().length;
@@ -199,7 +232,7 @@ final class DeadLetterWriter {
         String reply =
                 new String(answer.buffer(), answer.subjectOffset(), answer.subjectLength(), StandardCharsets.UTF_8);
         Attempt attempt = attempts.get(reply);
-        if (attempt == null || context.consumerStore.hasFailed() || !isStored(answer)) {
+        if (attempt == null || context.consumerStore.hasFailed() || !isStored(answer, attempt, reply)) {
             return;
         }
         attempts.remove(reply);
@@ -217,19 +250,22 @@ final class DeadLetterWriter {
 
     /** A crash must neither leave the original in a work queue, nor remove it without the receipt. */
     private void acknowledge(long sequence) {
+        boolean releases = context.releasesStored(sequence);
         context.settle(pending.find(sequence));
         context.state.ackedAt(context.clock.epochNanos());
         context.stream.store().beginGroup();
         try {
             context.state.log(context.consumerStore);
-            context.done(sequence);
+            if (releases) {
+                context.done(sequence);
+            }
         } finally {
             context.stream.store().endGroup();
         }
     }
 
     /** A subscriber that is no stream may reply anything. */
-    private boolean isStored(Message answer) {
+    private boolean isStored(Message answer, Attempt attempt, String reply) {
         int body = answer.bodyOffset();
         Ack ack = GoJson.pick(
                 Arrays.copyOfRange(answer.buffer(), body + answer.headersLength(), body + answer.bodyLength()),
@@ -237,6 +273,9 @@ final class DeadLetterWriter {
         if (ack.error != null) {
             failed(subject + " is rejected: "
                     + GoJson.pick(ack.error.text(), ApiError.class).description());
+            if (attempt.earlier != null) {
+                rejected.put(attempt.earlier, reply);
+            }
             return false;
         }
         return ack.stream != null && ack.seq > 0;
@@ -244,6 +283,7 @@ final class DeadLetterWriter {
 
     private void retry() {
         attempts.values().removeIf(attempt -> !isCurrent(attempt.held));
+        rejected.values().removeIf(reply -> !attempts.containsKey(reply));
         if (error.isEmpty() && !attempts.isEmpty()) {
             failed("no stream has acknowledged " + subject + " yet");
         }

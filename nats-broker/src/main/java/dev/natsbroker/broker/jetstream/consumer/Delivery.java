@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.consumer.DeliveryWriter.Outcome;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
@@ -42,7 +43,9 @@ final class Delivery {
     private final PullRequests requests;
     private final PriorityGroup group;
     private final PushDelivery push;
+    private final AckCheck check;
     private final DeliveryWriter writer;
+    private final DeniedMessages denied;
     private final RateLimit rateLimit = new RateLimit();
     private final ReplayDelay replayDelay;
     private final ResettableTimer replayTimer;
@@ -64,6 +67,7 @@ final class Delivery {
             PullRequests requests,
             PriorityGroup group,
             PushDelivery push,
+            AckCheck check,
             Runnable onPaced,
             @Nullable String ackScope) {
         this.context = context;
@@ -75,6 +79,8 @@ final class Delivery {
         this.requests = requests;
         this.group = group;
         this.push = push;
+        this.check = check;
+        this.denied = new DeniedMessages(context);
         this.writer = new DeliveryWriter(context, ackScope);
         this.replayDelay = new ReplayDelay(context);
         this.onPaced = onPaced;
@@ -150,6 +156,7 @@ final class Delivery {
         if (end != null) {
             return end;
         }
+        int denials = 0;
         while (true) {
             long size = prepare();
             PullRequest request = requests.next(size, available(), nowNanos);
@@ -163,14 +170,20 @@ final class Delivery {
                 writer.addPin(group.pin());
             }
             boolean isPacked = writer.pack(request, message, size, request.messagesLeft > 1 && mayMoreFollow());
-            if (isPacked || writer.send(request.reply, message)) {
+            Outcome outcome = isPacked ? Outcome.RECEIVED : writer.send(request.reply, message);
+            if (outcome == Outcome.RECEIVED) {
                 budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
                 delivered();
                 requests.served(request, size, nowNanos);
                 afterDelivery();
                 return null;
             }
-            requests.lost(request);
+            if (outcome == Outcome.NO_RECEIVER) {
+                requests.lost(request);
+            } else if (++denials >= requests.passOver(request)) {
+                passDenied();
+                return null;
+            }
         }
     }
 
@@ -187,9 +200,14 @@ final class Delivery {
             return End.PACED;
         }
         byte[] target = push.target();
-        if (!writer.send(target, message)) {
+        Outcome outcome = writer.send(target, message);
+        if (outcome == Outcome.NO_RECEIVER) {
             push.lost();
             return End.NO_RECEIVER;
+        }
+        if (outcome == Outcome.DENIED) {
+            passDenied();
+            return null;
         }
         budget -= PACKED_PER_SINGLE;
         long counted = writer.size(target, message);
@@ -197,6 +215,21 @@ final class Delivery {
         push.sent(counted, nowNanos);
         afterDelivery();
         return null;
+    }
+
+    /**
+     * A denied message counts as a delivery that gets no ack, as it does when another server denies it. Without acks it is left in the stream,
+     * and takes no consumer sequence: an ordered consumer would start again at the gap, for ever.
+     */
+    private void passDenied() {
+        budget -= PACKED_PER_SINGLE;
+        denied.add(message, nowNanos);
+        if (context.isAcked()) {
+            delivered();
+        } else {
+            pendingCount.delivered();
+            context.cursor.pass(message.sequence());
+        }
     }
 
     /** Finds the next message without advancing; a new one only with fewer than {@code maxAckPending} pending, unless that is 0. */
@@ -211,6 +244,9 @@ final class Delivery {
             }
         }
         if (maxAckPending > 0 && context.ackPending() >= maxAckPending) {
+            if (peekDespiteHeld(maxAckPending)) {
+                return null;
+            }
             push.stalledOnPending();
             return End.STALLED;
         }
@@ -219,6 +255,15 @@ final class Delivery {
             return peekDeferred(order) ? null : peekAdmitted(order);
         }
         return context.cursor.peek(context.stream.committed(), message) == 0 ? End.DRAINED : null;
+    }
+
+    /** Held messages must not keep redriven ones back, whose acks make room for their dead letters. */
+    private boolean peekDespiteHeld(long maxAckPending) {
+        KeyOrder order = extensions.order();
+        return order != null
+                && state.extended().redrivenCount() > 0
+                && context.ackPending() - extensions.heldCount() < maxAckPending
+                && peekDeferred(order);
     }
 
     private boolean peekDeferred(KeyOrder order) {
@@ -297,15 +342,19 @@ final class Delivery {
             redelivery.delivered(1, nowNanos);
         } else {
             state.deliver(message.sequence(), epochNanos, context.isAcked());
+            entry = pending.find(message.sequence());
             KeyOrder order = extensions.order();
             if (order != null) {
-                order.delivered(pending.find(message.sequence()));
+                order.delivered(entry);
             }
             pendingCount.delivered();
             context.cursor.pass(message.sequence());
             if (context.isAcked()) {
                 redelivery.delivered(1, nowNanos);
             }
+        }
+        if (entry != PendingMessages.NONE) {
+            check.delivered(entry, message.timeNanos());
         }
     }
 

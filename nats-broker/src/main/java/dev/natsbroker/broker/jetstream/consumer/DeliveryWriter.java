@@ -6,6 +6,7 @@ import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
+import dev.natsbroker.broker.message.Publisher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,16 @@ import org.jspecify.annotations.Nullable;
  * by the lane.
  */
 final class DeliveryWriter {
+    /** What has become of a message that was sent. */
+    enum Outcome {
+        /** A subscriber, or another server, has taken it. */
+        RECEIVED,
+        /** There is a subscriber, but its permissions deny the message's subject. */
+        DENIED,
+        /** There is no subscriber that takes messages. */
+        NO_RECEIVER
+    }
+
     private static final byte[] LINE_END = AsciiBuffer.of("\r\n");
     private static final byte[] SIZE = AsciiBuffer.of("Nats-Msg-Size: ");
     private static final byte[] PIN = AsciiBuffer.of("Nats-Pin-Id: ");
@@ -118,9 +129,14 @@ final class DeliveryWriter {
         }
     }
 
-    /** Sends the prepared message; returns whether any subscriber received it. */
-    boolean send(byte[] target, StoredMessage message) {
-        return context.host.publisher().publish(format(target, message)) > 0;
+    /** Sends the prepared message. */
+    Outcome send(byte[] target, StoredMessage message) {
+        Publisher publisher = context.host.publisher();
+        long denials = publisher.denials();
+        if (publisher.publish(format(target, message)) > 0) {
+            return Outcome.RECEIVED;
+        }
+        return publisher.denials() == denials ? Outcome.NO_RECEIVER : Outcome.DENIED;
     }
 
     private OutboundMessage format(byte[] target, StoredMessage message) {

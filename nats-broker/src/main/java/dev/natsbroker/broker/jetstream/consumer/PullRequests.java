@@ -271,6 +271,12 @@ final class PullRequests {
         turns.clear();
     }
 
+    /** Gives the others their turn, because this request may not get the message; returns how many requests there are. */
+    int passOver(PullRequest request) {
+        requeue(request);
+        return ring.size();
+    }
+
     /** Drops a request whose reply subject has no interest any more. */
     void lost(PullRequest request) {
         ring.remove(request);

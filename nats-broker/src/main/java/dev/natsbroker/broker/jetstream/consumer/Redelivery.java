@@ -151,11 +151,7 @@ final class Redelivery {
         boolean wasPending = pending.isPending(entry) && !pending.isDeferred(entry);
         long consumerSequence = pending.consumerSequence(entry);
         int deliveries = pending.deliveries(entry);
-        if (pending.isDead(entry)) {
-            context.warn("writes no dead letter of message " + sequence
-                    + ": it was removed from the stream while it was held");
-        }
-        state.ack(entry);
+        context.drop(entry, "it was removed from the stream");
         if (wasPending) {
             advisories.terminated(consumerSequence, sequence, deliveries, GONE);
         }

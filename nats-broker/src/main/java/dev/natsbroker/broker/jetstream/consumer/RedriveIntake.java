@@ -35,7 +35,10 @@ final class RedriveIntake {
             return RedriveOutcome.SETTLED;
         }
         if (receipt == DeadLetterState.Receipt.REDRIVEN) {
-            return RedriveOutcome.TAKEN;
+            boolean isStillStored = letter == null && offer.timeNanos() != 0;
+            return isStillStored && extensions.returnToLetter(offer.digest())
+                    ? skipped("has failed on it again, and cannot store a new dead letter")
+                    : RedriveOutcome.TAKEN;
         }
         return letter == null
                 ? skipped("does not have the message")
@@ -44,7 +47,10 @@ final class RedriveIntake {
 
     private RedriveOutcome consider(RedriveOffer offer, DeadLetter letter, boolean hasReceipt) {
         long sequence = letter.sequence();
-        boolean hasOriginal = context.store.read(sequence, original) && letter.describes(original);
+        // In a stream that was created again, a later message may have the same sequence, subject and payload.
+        boolean hasOriginal = context.store.read(sequence, original)
+                && letter.describes(original)
+                && (hasReceipt || original.timeNanos() <= offer.timeNanos());
         int entry = pending.find(sequence);
         if (entry != PendingMessages.NONE && pending.isPending(entry)) {
             // The acknowledgement of its dead letter, and so the receipt, may be on its way.
@@ -53,6 +59,10 @@ final class RedriveIntake {
         boolean isVerified = hasReceipt || letter.isByClient() && hasOriginal;
         if (!isVerified && !offer.isTrusted()) {
             return skipped("cannot verify it as its dead letter; the option unverified takes it nevertheless");
+        }
+        if (entry != PendingMessages.NONE && !hasOriginal) {
+            return skipped("has another message " + sequence
+                    + ", which has used up max_deliver; delete that from the stream, and redrive again");
         }
         RedriveOutcome obstacle = obstacleTo(letter);
         return obstacle != null
@@ -85,10 +95,13 @@ final class RedriveIntake {
 
     private RedriveOutcome take(KeptMessage message) {
         KeyOrder order = extensions.activeOrder();
-        if (order.isFull()) {
+        // Held messages may have used up all room, and wait for the room that a redrive makes among the dead letters.
+        boolean isFirstBesideHeld =
+                extensions.heldCount() > 0 && context.state.extended().redrivenCount() == 0;
+        if (order.isFull() && !isFirstBesideHeld) {
             return waiting("is full");
         }
-        if (!context.mayKeep(message.bytes().length)) {
+        if (!context.mayKeep(message.bytes().length) && !isFirstBesideHeld) {
             return waiting(
                     "has no room until it, or other consumers of its account, have fewer held and redriven messages");
         }

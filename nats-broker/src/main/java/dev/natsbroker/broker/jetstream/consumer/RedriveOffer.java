@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param consumer the consumer's name
  * @param digest the digest of the dead letter
  * @param letter the dead letter; null if this only asks
- * @param timeNanos when the dead letter was stored, since the epoch
+ * @param timeNanos when the dead letter was stored, since the epoch; 0 if an inquiry does not vouch that it still is
  * @param isTrusted whether the consumer takes it even if it cannot verify it
  */
 public record RedriveOffer(
         String consumer, UUID digest, @Nullable DeadLetter letter, long timeNanos, boolean isTrusted) {
 
     /** Asks about a dead letter that was offered before. */
-    public static RedriveOffer inquiry(String consumer, UUID digest) {
-        return new RedriveOffer(consumer, digest, null, 0, false);
+    public static RedriveOffer inquiry(String consumer, UUID digest, long timeNanos) {
+        return new RedriveOffer(consumer, digest, null, timeNanos, false);
     }
 }

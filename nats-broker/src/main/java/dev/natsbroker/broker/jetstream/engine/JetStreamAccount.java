@@ -411,6 +411,7 @@ public final class JetStreamAccount {
      */
     private final class AckDispatch implements LaneReceiver {
         private static final byte[] SID = {'0'};
+        private static final int DOMAIN_TOKEN = 2;
         private static final int STREAM_TOKEN = 4;
         private static final int TOKENS_MIN = 11;
 
@@ -433,7 +434,8 @@ public final class JetStreamAccount {
                 Message kept = copyOf(message);
                 stream.ask(consumers -> {
                     ConsumerEntry consumer = consumers.find(tokens[STREAM_TOKEN + 1]);
-                    if (consumer != null) {
+                    String domain = consumers.stream().host().domain();
+                    if (consumer != null && tokens[DOMAIN_TOKEN].equals(domain == null ? "_" : domain)) {
                         consumer.receiveAck(kept);
                     }
                     return true;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes redriven dead letters once their messages are acknowledged or have a newer dead letter. One whose consumer has lost the message, by
- * its deletion for example, stays for another redrive. Owned by the lane of the dead letter stream.
+ * its deletion for example, or cannot store a newer one, stays for another redrive. Owned by the lane of the dead letter stream.
  *
  * <p>Only the range of these dead letters is stored. After a restart it asks about all in that range. It never ends, and so is not listed
  * as an operation.
@@ -80,7 +80,7 @@ final class LetterRemoval {
 
     /** Adds dead letters whose consumers have taken the message. */
     void watch(List<StoredLetter> letters) {
-        if (!letters.isEmpty() && mayDelete()) {
+        if (!letters.isEmpty()) {
             letters.forEach(this::add);
             save();
             hasProgressed = true;
@@ -97,7 +97,9 @@ final class LetterRemoval {
     private void add(StoredLetter stored) {
         DeadLetter letter = stored.letter();
         var inquiry = new OfferRound.Addressed(
-                stored.sequence(), letter.stream(), RedriveOffer.inquiry(letter.consumer(), stored.digest()));
+                stored.sequence(),
+                letter.stream(),
+                RedriveOffer.inquiry(letter.consumer(), stored.digest(), stored.timeNanos()));
         watched.put(
                 stored.sequence(), new Watched(inquiry, stored.sequences(), letter.isByClient() ? letter.id() : ""));
     }
@@ -107,11 +109,19 @@ final class LetterRemoval {
         RedriveNote.Range range = unread;
         Map<Long, Watched> page = range == null ? watched.tailMap(askedUpTo, false) : read(range);
         offers.send(
-                page.values().stream()
-                        .limit(INQUIRIES_MAX)
-                        .map(Watched::inquiry)
-                        .toList(),
-                this::answered);
+                page.values().stream().limit(INQUIRIES_MAX).map(this::inquiryOf).toList(), this::answered);
+    }
+
+    /** A consumer may give up its copy for a dead letter that is still stored. */
+    private OfferRound.Addressed inquiryOf(Watched letter) {
+        OfferRound.Addressed inquiry = letter.inquiry;
+        return letter.sequences.stream().allMatch(stream.store()::has)
+                ? inquiry
+                : new OfferRound.Addressed(
+                        inquiry.sequence(),
+                        inquiry.origin(),
+                        RedriveOffer.inquiry(
+                                inquiry.offer().consumer(), inquiry.offer().digest(), 0));
     }
 
     private Map<Long, Watched> read(RedriveNote.Range range) {

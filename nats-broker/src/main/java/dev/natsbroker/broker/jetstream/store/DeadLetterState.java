@@ -85,6 +85,11 @@ public final class DeadLetterState {
         return isSettled == null ? Receipt.NONE : isSettled ? Receipt.SETTLED : Receipt.WRITTEN;
     }
 
+    /** The number of pending messages that are redriven ones. */
+    public int redrivenCount() {
+        return redriven.size();
+    }
+
     /** Whether a message of this size may be kept. */
     public boolean hasRoomFor(long bytes) {
         return kept.isEmpty() || keptBytes + bytes <= KEPT_BYTES_MAX;

@@ -51,6 +51,13 @@ public record KeptMessage(
                 deadLetter);
     }
 
+    /** Whether it is a copy of this message, and does not just have its sequence. */
+    public boolean isCopyOf(StoredMessage message) {
+        int end = message.payloadOffset() + message.payloadLength();
+        return timeNanos == message.timeNanos()
+                && Arrays.equals(bytes, 0, bytes.length, message.buffer(), message.subjectOffset(), end);
+    }
+
     /** Points a view at it. */
     public void readInto(StoredMessage view) {
         int payloadLength = bytes.length - subjectLength - headersLength;

@@ -35,6 +35,7 @@ public final class PendingMessages {
     private long[] consumerSequences;
     private long[] times;
     private long[] dues;
+    private long[] messageTimes;
     private int[] deliveries;
     private int[] orderPrevious;
     private int[] orderNext;
@@ -70,6 +71,7 @@ public final class PendingMessages {
         consumerSequences = NO_LONGS;
         times = NO_LONGS;
         dues = NO_LONGS;
+        messageTimes = NO_LONGS;
         deliveries = NO_INTS;
         orderPrevious = NO_INTS;
         orderNext = NO_INTS;
@@ -159,6 +161,16 @@ public final class PendingMessages {
     /** When its redelivery is due, in nanoseconds since the epoch; 0 if its ack wait decides. */
     public long due(int entry) {
         return dues[entry];
+    }
+
+    /** The timestamp of the message; 0 if it is not noted, as after a recovery: it is no part of the persistent state. */
+    public long messageTime(int entry) {
+        return messageTimes[entry];
+    }
+
+    /** Notes the timestamp of the message. */
+    public void messageTime(int entry, long timeNanos) {
+        messageTimes[entry] = timeNanos;
     }
 
     /** The delivery count. */
@@ -262,6 +274,7 @@ public final class PendingMessages {
         consumerSequences[entry] = consumerSequence;
         times[entry] = time;
         dues[entry] = 0;
+        messageTimes[entry] = 0;
         deliveries[entry] = deliveryCount;
         places[entry] = NOWHERE;
         insertSlot(entry);
@@ -480,6 +493,7 @@ public final class PendingMessages {
         consumerSequences = Arrays.copyOf(consumerSequences, capacity);
         times = Arrays.copyOf(times, capacity);
         dues = Arrays.copyOf(dues, capacity);
+        messageTimes = Arrays.copyOf(messageTimes, capacity);
         deliveries = Arrays.copyOf(deliveries, capacity);
         orderPrevious = Arrays.copyOf(orderPrevious, capacity);
         orderNext = Arrays.copyOf(orderNext, capacity);

@@ -9,11 +9,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The consumer and subscription that packs came from. Acknowledges their messages as ranges of stream sequences: {@code +ACKS 7-500,502}.
+ *
+ * <p>Each pack has acknowledgements of its own. The server verifies only the last message of one, and between two packs the stream may have
+ * been created again.
  *
  * @param ackPrefix what precedes the numbers in an ack subject
  * @param ackSuffix what follows them
@@ -24,7 +31,8 @@ record PackOrigin(Connection connection, Subscription subscription, String sid, 
     private static final int RANGES_MAX = 100;
 
     private static final int SEQUENCES_MAX = 65_536;
-    private static final Comparator<Delivery> BY_SEQUENCE = Comparator.comparingLong(Delivery::sequence);
+    private static final Comparator<Delivery> BY_PACK_AND_SEQUENCE =
+            Comparator.comparingLong(PackOrigin::packOf).thenComparingLong(Delivery::sequence);
 
     String ackSubject(PackedMessage.Numbers of) {
         return ackPrefix
@@ -44,7 +52,8 @@ record PackOrigin(Connection connection, Subscription subscription, String sid, 
     public void acknowledge(List<Delivery> deliveries, @Nullable Duration confirmTimeout)
             throws InterruptedException, TimeoutException {
         List<Delivery> sorted = new ArrayList<>(deliveries);
-        sorted.sort(BY_SEQUENCE);
+        sorted.sort(BY_PACK_AND_SEQUENCE);
+        List<Future<Message>> confirmations = new ArrayList<>();
         for (int next = 0; next < sorted.size(); ) {
             StringBuilder text = new StringBuilder("+ACKS ");
             next = appendRanges(sorted, next, text);
@@ -53,14 +62,39 @@ record PackOrigin(Connection connection, Subscription subscription, String sid, 
             if (confirmTimeout == null) {
                 connection.publish(last.getReplyTo(), payload);
             } else {
-                confirm(last.getReplyTo(), payload, confirmTimeout);
+                confirmations.add(connection.requestWithTimeout(last.getReplyTo(), payload, confirmTimeout));
             }
         }
+        if (confirmTimeout != null) {
+            await(confirmations, confirmTimeout);
+        }
+    }
+
+    private void await(List<Future<Message>> confirmations, Duration timeout)
+            throws InterruptedException, TimeoutException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            for (Future<Message> confirmation : confirmations) {
+                confirmation.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (ExecutionException | CancellationException | TimeoutException e) {
+            TimeoutException missing = new TimeoutException("No confirmation on " + ackPrefix + "> within " + timeout);
+            missing.initCause(e);
+            throw missing;
+        }
+    }
+
+    private static long packOf(Delivery delivery) {
+        return ((PackedMessage) delivery.message()).pack();
     }
 
     /** Appends what fits into one acknowledgement; returns the index of the first delivery that is left. */
     private static int appendRanges(List<Delivery> sorted, int from, StringBuilder text) {
-        int end = Math.min(sorted.size(), from + SEQUENCES_MAX);
+        int limit = Math.min(sorted.size(), from + SEQUENCES_MAX);
+        int end = from + 1;
+        while (end < limit && packOf(sorted.get(end)) == packOf(sorted.get(from))) {
+            end++;
+        }
         int next = from;
         for (int ranges = 0; ranges < RANGES_MAX && next < end; ranges++) {
             long first = sorted.get(next).sequence();

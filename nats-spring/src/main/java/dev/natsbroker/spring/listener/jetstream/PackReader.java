@@ -36,6 +36,7 @@ final class PackReader {
     private final Connection connection;
     private final PackedHeads heads;
     private @Nullable PackOrigin lastOrigin;
+    private long packs;
 
     /**
      * The content of a pack.
@@ -120,6 +121,7 @@ final class PackReader {
     /** The messages of one pack. */
     private final class Entries {
         private final PackOrigin origin;
+        private final long pack = ++packs;
         private final ByteBuffer in;
         private final byte[] bytes;
         private final int restLength;
@@ -161,7 +163,7 @@ final class PackReader {
             }
             int payload = from + subjectLength + headersLength;
             in.position(payload + payloadLength);
-            return new PackedMessage(origin, numbers, head, Arrays.copyOfRange(bytes, payload, in.position()));
+            return new PackedMessage(origin, pack, numbers, head, Arrays.copyOfRange(bytes, payload, in.position()));
         }
 
         private @Nullable Head readableHead(int from, int subjectLength, int headersLength) {

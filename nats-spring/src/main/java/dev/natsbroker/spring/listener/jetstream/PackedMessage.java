@@ -20,15 +20,17 @@ final class PackedMessage extends NatsMessage {
     private static final long NO_DELAY = -1;
 
     private final PackOrigin origin;
+    private final long pack;
     private final Numbers numbers;
     private @Nullable NatsJetStreamMetaData metaData;
 
     /** The numbers in the ack subject of a delivery. */
     record Numbers(long streamSequence, long consumerSequence, long timeNanos, long pending, int deliveries) {}
 
-    PackedMessage(PackOrigin origin, Numbers numbers, Head head, byte[] payload) {
+    PackedMessage(PackOrigin origin, long pack, Numbers numbers, Head head, byte[] payload) {
         super(payload);
         this.origin = origin;
+        this.pack = pack;
         this.numbers = numbers;
         this.subject = head.subject();
         this.headers = head.headers();
@@ -53,6 +55,11 @@ final class PackedMessage extends NatsMessage {
         return message instanceof PackedMessage packed
                 ? packed.numbers.deliveries()
                 : message.metaData().deliveredCount();
+    }
+
+    /** The number of its pack among those of its origin. */
+    long pack() {
+        return pack;
     }
 
     PackOrigin origin() {

@@ -187,6 +187,21 @@ class PacksTest {
     }
 
     @Test
+    void shouldAcknowledgeEachPackOfABatchOnItsOwn() throws Exception {
+        // given
+        fixture.createStream().publishNumbers(2_400);
+        Subscription acks = watchAcks();
+
+        // when
+        fixture.startBatch(
+                fixture.consumerSettings(), batchesOf(2_400).ackMode(AckMode.CONFIRMED), (messages, ack) -> {});
+
+        // then
+        assertThat(next(acks, 2)).allMatch(text -> text.startsWith("+ACKS "));
+        fixture.awaitAllAcknowledged(2_400);
+    }
+
+    @Test
     void shouldSplitAnAcknowledgementThatWouldBeTooLong() throws Exception {
         // given
         fixture.createStream().publishNumbers(2_400);

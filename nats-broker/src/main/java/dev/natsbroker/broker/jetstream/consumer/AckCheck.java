@@ -1,0 +1,91 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import static dev.natsbroker.broker.jetstream.store.PendingMessages.NONE;
+
+import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
+
+/**
+ * Tells whether an ack is for this consumer's message. Names and sequences do not: a stream behind a leaf node connection, or an earlier one,
+ * can have the same. So the message's timestamp in the ack subject must match too. Owned by the lane.
+ *
+ * <p>Timestamps are noted at delivery. A message is read only if it was delivered before this consumer started, or was acknowledged long ago.
+ */
+final class AckCheck {
+    /** Whose message an ack is for. */
+    enum Verdict {
+        /** This consumer's. */
+        OWN,
+        /** Another one's: the ack is ignored, and not confirmed. */
+        FOREIGN,
+        /** Nothing is left of the delivery to compare with. The ack changes nothing, but may repeat one whose confirmation was lost. */
+        UNKNOWN
+    }
+
+    private final ConsumerContext context;
+    private final PendingMessages pending;
+    private final RecentDeliveries recent = new RecentDeliveries();
+    private final StoredMessage message = new StoredMessage();
+
+    AckCheck(ConsumerContext context) {
+        this.context = context;
+        this.pending = context.state.pending();
+    }
+
+    /** Notes the delivery of a pending message. */
+    void delivered(int entry, long timeNanos) {
+        pending.messageTime(entry, timeNanos);
+        recent.add(pending.sequence(entry), timeNanos);
+    }
+
+    Verdict verdictOn(AckReply ack, boolean expectsAnswer) {
+        if (ack.isHandMade()) {
+            return Verdict.OWN;
+        }
+        int entry = pending.find(ack.streamSequence);
+        if (entry == NONE) {
+            return ofUntracked(ack, expectsAnswer);
+        }
+        if (pending.messageTime(entry) == 0) {
+            if (!context.read(ack.streamSequence, message)) {
+                return Verdict.UNKNOWN;
+            }
+            pending.messageTime(entry, message.timeNanos());
+        }
+        return ownIf(pending.messageTime(entry) == ack.timeNanos && !isOfEarlierConsumer(ack, entry));
+    }
+
+    /** Under policy all, an ack from before a reset or a new creation would include messages that its sender has never got. */
+    private boolean isOfEarlierConsumer(AckReply ack, int entry) {
+        return context.config().ackPolicy() == AckPolicy.ALL
+                && pending.isPending(entry)
+                && pending.deliveries(entry) == 1
+                && pending.consumerSequence(entry) != ack.consumerSequence;
+    }
+
+    private Verdict ofUntracked(AckReply ack, boolean expectsAnswer) {
+        long sequence = ack.streamSequence;
+        long noted = recent.sequenceAt(sequence);
+        if (noted == sequence) {
+            return ownIf(recent.timeAt(sequence) == ack.timeNanos);
+        }
+        boolean isYoungerThanLaterOne = noted > sequence && ack.timeNanos > recent.timeAt(sequence);
+        boolean hasNoEffect = sequence >= context.cursor.position() && !expectsAnswer;
+        if (isYoungerThanLaterOne || hasNoEffect || sequence > context.store.lastSequence()) {
+            return Verdict.FOREIGN;
+        }
+        if (!context.store.read(sequence, message)) {
+            return Verdict.UNKNOWN;
+        }
+        if (message.timeNanos() != ack.timeNanos) {
+            return Verdict.FOREIGN;
+        }
+        // An earlier consumer with another filter may have delivered it.
+        return context.config().ackPolicy() == AckPolicy.ALL ? Verdict.UNKNOWN : Verdict.OWN;
+    }
+
+    private static Verdict ownIf(boolean isOwn) {
+        return isOwn ? Verdict.OWN : Verdict.FOREIGN;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.natsbroker.broker.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A consumer whose receiver is denied the second of three messages. nats-server delivers all three to an inbox. */
+class DeniedDeliveryTest extends JetStreamConformance {
+    private final WarningLog log = new WarningLog();
+
+    @Override
+    TestServer start(String conf) {
+        return EmbeddedServer.start(conf, log);
+    }
+
+    @Override
+    String[] conf() {
+        return new String[] {
+            "no_auth_user: admin",
+            "authorization { users: [ { user: admin, password: p },",
+            "  { user: shop, password: p, permissions: { subscribe: { deny: \"S.secret\" } } } ] }"
+        };
+    }
+
+    @BeforeEach
+    void fill() {
+        js.stream("S", "'retention':'interest'");
+    }
+
+    @AfterEach
+    void delete() {
+        js.api("STREAM.DELETE.S", "");
+    }
+
+    private JetStreamWire shop() {
+        return new JetStreamWire(server.port(), "shop", "p");
+    }
+
+    private void publish() {
+        js.publish("S.a", "1");
+        js.publish("S.secret", "2");
+        js.publish("S.a", "3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explicit", "all", "none"})
+    void shouldPassItInAPullAndKeepItInTheStream(String policy) {
+        js.consumer("S", policy, "'ack_policy':'" + policy + "'");
+        publish();
+
+        try (JetStreamWire shop = shop()) {
+            int pull = shop.pull("S", policy, "{'batch':2,'pack_bytes':65536}");
+
+            assertThat(shop.next(pull).payload()).isEqualTo("1");
+            JetStreamWire.Message third = shop.next(pull);
+            assertThat(third.payload()).isEqualTo("3");
+            assertThat(third.token(6)).isEqualTo(policy.equals("none") ? "2" : "3");
+        }
+        assertThat(js.stored("S", 2).payload()).isEqualTo("2");
+        assertThat(js.info("S", policy).path("num_pending").asInt()).isZero();
+        assertThat(log.lines)
+                .anyMatch(line -> line.contains(policy + "' passes message 2"))
+                .anyMatch(line -> line.contains("\"S.secret\" is not delivered"));
+    }
+
+    @Test
+    void shouldPassItInAPushAndDeliverItAgain() {
+        try (JetStreamWire shop = shop()) {
+            int delivered = shop.listen("out");
+            js.consumer("S", "C", "'deliver_subject':'out'");
+            publish();
+
+            shop.ack(shop.next(delivered), "+ACK");
+            shop.ack(shop.next(delivered), "+ACK");
+            int permitted = js.listen("out");
+            server.advance(Duration.ofSeconds(31));
+
+            assertThat(js.next(permitted).payload()).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void shouldGiveItToAnotherRequestThatWaits() {
+        js.consumer("S", "C", "");
+        try (JetStreamWire shop = shop()) {
+            int denied = shop.pull("S", "C", "{'batch':1}");
+            shop.info("S", "C");
+            int permitted = js.pull("S", "C", "{'batch':1}");
+            js.info("S", "C");
+
+            js.publish("S.secret", "1");
+            js.publish("S.a", "2");
+
+            assertThat(js.next(permitted).payload()).isEqualTo("1");
+            assertThat(shop.next(denied).payload()).isEqualTo("2");
+        }
+    }
+}
