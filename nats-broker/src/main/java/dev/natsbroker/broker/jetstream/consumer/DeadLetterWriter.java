@@ -108,7 +108,7 @@ final class DeadLetterWriter {
         }
         attempts.remove(reply);
         window.remove(reply);
-        context.warn("keeps the earlier dead letter of message " + attempt.held.sequence + ", which has failed again ("
+        context.warn("keeps the earlier dead letter of message " + attempt.held.sequence + " instead of a new one ("
                 + attempt.held.failure.cause() + "): " + Subjects.quote(error));
         context.state.ack(pending.find(attempt.held.sequence));
         return true;
