@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
@@ -57,7 +58,7 @@ final class DeadLetterWriter {
     /** Those of them that were published since the last retry. */
     private final Map<String, Attempt> window = new LinkedHashMap<>();
 
-    /** The reply subjects of redriven messages whose last attempt was rejected, by the digests of their earlier dead letters. */
+    /** The reply subjects of redriven messages whose last attempt found no room, by the digests of their earlier dead letters. */
     private final Map<UUID, String> rejected = new HashMap<>();
 
     private final String inbox;
@@ -95,7 +96,7 @@ final class DeadLetterWriter {
     }
 
     /**
-     * Gives up a redriven message whose new dead letter is rejected, so that its earlier one stays. Otherwise, in a full stream, each of the
+     * Gives up a redriven message whose new dead letter finds no room, so that its earlier one stays. Otherwise, in a full stream, each of the
      * two would wait for the other. Returns whether it has.
      *
      * @param earlier the digest of a dead letter that is known to be still stored
@@ -106,7 +107,6 @@ final class DeadLetterWriter {
         if (attempt == null || !isCurrent(attempt.held)) {
             return false;
         }
-        attempts.remove(reply);
         window.remove(reply);
         context.warn("keeps the earlier dead letter of message " + attempt.held.sequence + " instead of a new one ("
                 + attempt.held.failure.cause() + "): " + Subjects.quote(error));
@@ -271,14 +271,23 @@ final class DeadLetterWriter {
                 Arrays.copyOfRange(answer.buffer(), body + answer.headersLength(), body + answer.bodyLength()),
                 Ack.class);
         if (ack.error != null) {
-            failed(subject + " is rejected: "
-                    + GoJson.pick(ack.error.text(), ApiError.class).description());
-            if (attempt.earlier != null) {
+            ApiError rejection = GoJson.pick(ack.error.text(), ApiError.class);
+            failed(subject + " is rejected: " + rejection.description());
+            if (attempt.earlier != null && isForLackOfRoom(rejection)) {
                 rejected.put(attempt.earlier, reply);
             }
             return false;
         }
         return ack.stream != null && ack.seq > 0;
+    }
+
+    /** Only such a rejection proves that the dead letter is not stored. */
+    private static boolean isForLackOfRoom(ApiError rejection) {
+        int code = rejection.errCode();
+        return code == JetStreamError.ACCOUNT_RESOURCES_EXCEEDED.errCode()
+                || code == JetStreamError.INSUFFICIENT_RESOURCES.errCode()
+                || code == JetStreamError.STREAM_STORE_FAILED.errCode()
+                        && rejection.description().startsWith("maximum ");
     }
 
     private void retry() {
