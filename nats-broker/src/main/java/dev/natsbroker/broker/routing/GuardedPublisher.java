@@ -52,6 +52,11 @@ public record GuardedPublisher(Publisher next, ApiGuard guard) implements Publis
     }
 
     @Override
+    public long denials() {
+        return next.denials();
+    }
+
+    @Override
     public long takeStallNanos() {
         return next.takeStallNanos();
     }
