@@ -197,7 +197,11 @@ class PacksTest {
                 fixture.consumerSettings(), batchesOf(2_400).ackMode(AckMode.CONFIRMED), (messages, ack) -> {});
 
         // then
-        assertThat(next(acks, 2)).allMatch(text -> text.startsWith("+ACKS "));
+        String first = "";
+        while (!first.startsWith("+ACKS ")) { // a lone message has a plain ack
+            first = next(acks, 1).get(0);
+        }
+        assertThat(first).matches("\\+ACKS \\d+-\\d+").doesNotEndWith("-2400");
         fixture.awaitAllAcknowledged(2_400);
     }
 
