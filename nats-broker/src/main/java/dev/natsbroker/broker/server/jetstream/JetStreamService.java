@@ -38,6 +38,8 @@ import dev.natsbroker.broker.server.service.Service;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -56,6 +58,7 @@ public final class JetStreamService implements JetStreamView, Service {
     private final DefaultStore defaultStore;
     private final @Nullable Replication replication;
     private final @Nullable ClusterNode node;
+    private final @Nullable AccountReservations reservations;
     private final Takeover takeover;
     private final boolean converts;
     private final Consumer<String> accountLookup;
@@ -94,6 +97,10 @@ public final class JetStreamService implements JetStreamView, Service {
             defaultStore.close();
             throw e;
         }
+        this.reservations = node == null
+                ? new AccountReservations(
+                        engine, server.log(), options.authorization().operator().isEnabled())
+                : null;
         this.writer = environment.machine().occasionalThread("nats-js-answers");
         this.api = startApi(server, setup, writer, node);
     }
@@ -251,7 +258,7 @@ public final class JetStreamService implements JetStreamView, Service {
         engine.reconfigure(defaultStore.in(options.jetStream()));
         disableAccountsWithoutJetStream(options);
         List<CompletableFuture<?>> serving = new ArrayList<>();
-        for (Account account : accounts.all()) {
+        for (Account account : withStoredStreamsFirst()) {
             JetStreamAccountOptions limits = options.jetStreamOf(account.name());
             if (limits == null && options.jetStream().defaultDomains().containsKey(account.name())) {
                 serving.add(control.ask(() -> leaveToDefaultDomain(account)));
@@ -264,6 +271,14 @@ public final class JetStreamService implements JetStreamView, Service {
         if (node != null) {
             control.execute(node::accountsChanged);
         }
+    }
+
+    /** They are served in any case, so their limits reserve the storage first. */
+    private List<Account> withStoredStreamsFirst() {
+        Collection<String> stored = engine.waitingAccounts();
+        return accounts.all().stream()
+                .sorted(Comparator.comparing(account -> !stored.contains(account.name())))
+                .toList();
     }
 
     /** An error from this server would arrive before the default domain's response. */
@@ -290,7 +305,9 @@ public final class JetStreamService implements JetStreamView, Service {
         return engine.disable(account);
     }
 
-    private CompletableFuture<?> serve(Account account, @Nullable JetStreamAccountOptions limits) {
+    private CompletableFuture<?> serve(Account account, @Nullable JetStreamAccountOptions wanted) {
+        JetStreamAccountOptions limits =
+                wanted == null || reservations == null ? wanted : reservations.granted(account.name(), wanted);
         JetStreamAccount known = engine.account(account.name());
         if (limits == null) {
             api.serveWithout(account);
