@@ -152,7 +152,7 @@ public final class JetStreamKeys {
                     "maximum consumers per stream if neither the stream nor its account sets a limit; not for `$MQTT_msgs`");
     public static final Option<Integer> MAX_HA_ASSETS = LIMITS.number(0, "max_ha_assets")
             .reloads(LIMITS_RELOADED)
-            .doc("no effect: streams share [Raft groups](replication.md#raft-groups)", "no limit");
+            .doc("maximum replicated streams and consumers on this server", "no limit");
 
     private static final OptionBlock BATCH = LIMITS.block("batch")
             .expecting("Expected a map to define batch limits, got {type}")

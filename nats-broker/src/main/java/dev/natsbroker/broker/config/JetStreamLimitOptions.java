@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param maxRequestBatch maximum batch size of a pull request
  * @param duplicateWindow maximum duplicate window of a stream
  * @param defaultMaxConsumers maximum consumers of a stream if neither the stream nor its account sets a limit; 1000 by default
- * @param maxHaAssets replicated streams and consumers of this server; without effect, because streams share a few groups
+ * @param maxHaAssets replicated streams and consumers of this server; 0 for no limit
  * @param batch limits of atomic batches
  */
 public record JetStreamLimitOptions(

@@ -473,9 +473,6 @@ final class OptionsCheck {
         if (options.log().traceVerbose()) {
             warnings.add("\"trace_verbose\" has no effect beyond \"trace\": messages within the server are not traced");
         }
-        if (options.jetStream().limits().maxHaAssets() > 0) {
-            warnings.add("\"max_ha_assets\" has no effect: streams share a few groups");
-        }
         if (options.cluster().writeTimeout() == WriteTimeoutPolicy.CLOSE) {
             warnings.add("\"write_timeout\" of the cluster has no effect: " + UnsupportedParts.ONE_WRITE_POLICY);
         }

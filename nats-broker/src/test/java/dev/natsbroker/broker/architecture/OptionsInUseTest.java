@@ -39,7 +39,6 @@ class OptionsInUseTest {
     private static final Set<String> EXCEPTIONS = Set.of(
             // Named in a warning by OptionsCheck.
             "ClusterOptions.writeTimeout",
-            "JetStreamLimitOptions.maxHaAssets",
             "LimitOptions.disableMatchCache",
             "LogOptions.traceVerbose",
             // Read by the application, which owns the process and its log.

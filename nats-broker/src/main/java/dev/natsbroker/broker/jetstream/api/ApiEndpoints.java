@@ -28,7 +28,7 @@ final class ApiEndpoints {
                 new StreamApi(context, guard, admin).endpoints(),
                 new MessageApi(context, admin).endpoints(),
                 new ConsumerApi(context).endpoints(),
-                new ConsumerCreateApi(context, guard).endpoints(),
+                new ConsumerCreateApi(context, guard, admin).endpoints(),
                 new SnapshotApi(context).endpoints(),
                 new RedriveApi(context, guard).endpoints(),
                 new ListingApi(context).endpoints(),

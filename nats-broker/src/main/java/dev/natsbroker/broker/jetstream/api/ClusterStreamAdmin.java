@@ -57,6 +57,11 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
                 .thenApply(info -> new Created(info, isNew));
     }
 
+    @Override
+    public void requirePlaceForReplicatedConsumer(JetStreamAccount account, String stream) {
+        node.requirePlaceForConsumer(new StreamKey(account.name(), stream));
+    }
+
     private static boolean isUnavailable(Throwable failure) {
         return Retries.is(failure, JetStreamError.CLUSTER_NOT_AVAILABLE);
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and updates consumers, for all four subject forms. Called on the control lane. */
-record ConsumerCreateApi(ApiContext context, ExtensionGuard guard) {
+record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
     private static final String TYPE = "consumer_create_response";
     private static final String IDENTITY = "Nats-Stream-Identity";
 
@@ -97,7 +97,11 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard) {
             throw JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED.toException();
         }
         StreamEntry stream = request.account().require(wanted.stream());
-        new DestinationGuard(request).admit(config, present(stream, config));
+        ConsumerConfig present = present(stream, config);
+        new DestinationGuard(request).admit(config, present);
+        if (present == null && config.replicasIn(stream.config()) > 1) {
+            admin.requirePlaceForReplicatedConsumer(request.account(), wanted.stream());
+        }
         return guard.admit(request, stream, config).thenCompose(admitted -> createAdmitted(request, wanted, config));
     }
 

@@ -102,4 +102,7 @@ interface StreamAdmin {
 
     /** See {@link dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins#offer}. */
     CompletableFuture<List<RedriveOutcome>> offer(JetStreamAccount account, String stream, List<RedriveOffer> offers);
+
+    /** Fails if the servers of a stream may hold no further replicated consumer. */
+    default void requirePlaceForReplicatedConsumer(JetStreamAccount account, String stream) {}
 }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.limits.Tier;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -75,6 +76,25 @@ final class ClusterAccountUsage {
                 byReplicas.merge(replicas, new Usage(entry.account().name(), replicas, 0, 0, 1), Usage::plus);
             }
         }
+    }
+
+    /** The replicated consumers of the streams that this server leads, by the servers that hold them. */
+    Map<String, Integer> countReplicatedConsumers() {
+        Map<String, Integer> byServer = new HashMap<>();
+        for (JetStreamAccount account : cluster.engine().accounts()) {
+            for (StreamEntry entry : account.streams()) {
+                StreamConsumers consumers = entry.consumers();
+                StreamRecord stream = cluster.catalog()
+                        .find(new StreamKey(account.name(), entry.config().name()));
+                if (consumers != null && stream != null && stream.assignment().isReplicated()) {
+                    int count = (int) consumers.all().stream()
+                            .filter(consumer -> consumer.config().replicasIn(entry.config()) > 1)
+                            .count();
+                    stream.assignment().servers().forEach(server -> byServer.merge(server, count, Integer::sum));
+                }
+            }
+        }
+        return byServer;
     }
 
     /** Gives each account its remaining limits; called right after this server's usage was recorded in the live peers. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the name of the server's cluster
  * @param meta the meta group; null until the server has joined its cluster
  * @param groups the other groups that it belongs to
+ * @param haAssets the replicated streams and consumers that it holds
  * @param metaProblem why it is not current with the meta group, or null
  * @param loweredQuorum how many servers may continue the meta group during a rescue; else 0
  * @param streamProblems what is wrong with the streams that it should hold
@@ -30,6 +31,7 @@ public record ClusterFigures(
         String cluster,
         @Nullable Group meta,
         List<Group> groups,
+        int haAssets,
         @Nullable String metaProblem,
         int loweredQuorum,
         Map<StreamKey, String> streamProblems,
@@ -51,7 +53,7 @@ public record ClusterFigures(
     /** For a server that has not joined a cluster yet, and hears these servers. */
     public static ClusterFigures unfounded(List<OutdatedServer> outdatedServers) {
         return new ClusterFigures(
-                "", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), List.of(), 0, 0, 0, outdatedServers);
+                "", null, List.of(), 0, NO_META_LEADER, 0, Map.of(), List.of(), List.of(), 0, 0, 0, outdatedServers);
     }
 
     /**

@@ -40,6 +40,8 @@ record ClusterMonitor(
                 cluster.name(),
                 ofMeta,
                 List.copyOf(shown.values()),
+                cluster.catalog().replicatedOn(cluster.self())
+                        + cluster.livePeers().replicatedConsumersOn(cluster.self()),
                 conflict != null ? conflict : metaProblem(ofMeta),
                 meta.loweredQuorum(),
                 problems,

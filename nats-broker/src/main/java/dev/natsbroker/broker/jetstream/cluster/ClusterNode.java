@@ -6,11 +6,13 @@ import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreSizes;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.peer.Bootstrap;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Calls;
 import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.peer.HaAssets;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
@@ -62,6 +64,7 @@ public final class ClusterNode {
     private @Nullable ClusterMember member;
     private Heartbeat.Presence presence = Heartbeat.Presence.STAYING;
     private List<Usage> usage = List.of();
+    private Map<String, Integer> replicatedConsumers = Map.of();
     private boolean isHeartbeatDue;
     private long ticks;
 
@@ -188,8 +191,31 @@ public final class ClusterNode {
     private void report(ClusterMember present, boolean repeatsUsage) {
         List<Usage> before = usage;
         usage = present.shares().count();
+        replicatedConsumers = present.shares().countReplicatedConsumers();
         beat(repeatsUsage || !usage.equals(before) ? usage : null);
         present.shares().share();
+    }
+
+    /** Fails if a server of a stream that this one leads has reached its {@code max_ha_assets}. Called on the control lane. */
+    public void requirePlaceForConsumer(StreamKey key) {
+        ClusterMember present = member;
+        if (present == null
+                || livePeers.online().values().stream()
+                        .allMatch(each -> each.haAssets().max() == 0)) {
+            return;
+        }
+        report(present, false); // with the consumers that were created since the last heartbeat
+        Catalog catalog = present.meta().catalog();
+        for (String server : catalog.require(key).assignment().servers()) {
+            if (!livePeers.hasPlaceForHaAsset(server, catalog.replicatedOn(server))) {
+                warn(
+                        " ha assets",
+                        "server '" + server + "' has reached its max_ha_assets, so stream '" + key.account() + " > "
+                                + key.name()
+                                + "' gets no further replicated consumer: raise it, or delete streams or consumers");
+                throw JetStreamError.INSUFFICIENT_RESOURCES.toException();
+            }
+        }
     }
 
     private Heartbeat.Presence shownPresence() {
@@ -232,7 +258,8 @@ public final class ClusterNode {
                 identity.isExtension(),
                 member == null ? Map.of() : member.groups().progress(),
                 recoveryStatus(),
-                ReleaseNumber.OWN.number());
+                ReleaseNumber.OWN.number(),
+                new HaAssets(engine.options().limits().maxHaAssets(), replicatedConsumers));
         livePeers.heard(self, own);
         if (member != null) {
             member.noteLeaders();

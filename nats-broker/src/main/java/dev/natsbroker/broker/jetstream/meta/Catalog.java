@@ -181,6 +181,11 @@ public final class Catalog {
         return loads.streamsOn(server) > 0;
     }
 
+    /** How many replicated streams are assigned to a server, or are moving there. Called on the control lane. */
+    public int replicatedOn(String server) {
+        return loads.replicatedOn(server);
+    }
+
     /** The server loads, excluding one stream. */
     Loads loadsWithout(StreamKey key) {
         return loads.without(find(key));
@@ -253,6 +258,7 @@ public final class Catalog {
         private record Space(String server, StorageType storage) {}
 
         private final Map<String, Integer> streams = new HashMap<>();
+        private final Map<String, Integer> replicated = new HashMap<>();
         private final Map<Space, Long> reserved = new HashMap<>();
         private final Map<Long, Integer> ofGroups = new HashMap<>();
 
@@ -273,6 +279,7 @@ public final class Catalog {
                 boolean takesSpace = assignment.equals(stream.assignment()) || !stream.movesInPlace();
                 for (String server : takesSpace ? assignment.servers() : List.<String>of()) {
                     streams.merge(server, change, Integer::sum);
+                    replicated.merge(server, assignment.isReplicated() ? change : 0, Integer::sum);
                     reserved.merge(
                             new Space(server, config.storage()), change * Math.max(0, config.maxBytes()), Long::sum);
                 }
@@ -283,6 +290,7 @@ public final class Catalog {
         Loads without(@Nullable StreamRecord stream) {
             Loads copy = new Loads();
             copy.streams.putAll(streams);
+            copy.replicated.putAll(replicated);
             copy.reserved.putAll(reserved);
             copy.ofGroups.putAll(ofGroups);
             copy.replace(stream, null);
@@ -291,6 +299,10 @@ public final class Catalog {
 
         int streamsOn(ServerRecord server) {
             return streams.getOrDefault(server.name(), 0);
+        }
+
+        int replicatedOn(String server) {
+            return replicated.getOrDefault(server, 0);
         }
 
         int streamsIn(GroupRecord group) {

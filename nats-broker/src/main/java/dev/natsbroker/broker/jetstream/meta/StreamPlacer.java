@@ -149,7 +149,14 @@ final class StreamPlacer {
                 && placement.tags().stream().allMatch(tag -> matches(server.profile(), tag))
                 && (request.keep().contains(server.name())
                         || request.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
-                && holds(loads.hasSpace(server, config), "insufficient storage");
+                && holds(loads.hasSpace(server, config), "insufficient storage")
+                && holds(hasPlaceForReplica(server.name()), "miscellaneous issue (max_ha_assets)");
+    }
+
+    private boolean hasPlaceForReplica(String server) {
+        return config.numReplicas() == 1
+                || request.keep().contains(server)
+                || livePeers.hasPlaceForHaAsset(server, loads.replicatedOn(server));
     }
 
     private boolean matches(ServerProfile server, String wanted) {

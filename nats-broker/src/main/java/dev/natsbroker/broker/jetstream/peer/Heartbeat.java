@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas its replicas by the names of their groups
  * @param recovery what it knows of rescues and of other clusters
  * @param release its {@link ReleaseNumber}, which is taken from the profile if it sends none
+ * @param haAssets its limit of replicated streams and consumers, and the consumers that it knows
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -33,7 +34,8 @@ public record Heartbeat(
         boolean isExtension,
         Map<String, ReplicaProgress> replicas,
         RecoveryStatus recovery,
-        int release) {
+        int release,
+        HaAssets haAssets) {
 
     /** The topic on which heartbeats are broadcast. */
     public static final String TOPIC = "heartbeat";
@@ -55,6 +57,7 @@ public record Heartbeat(
         // Version 0.2.0 sends neither, and its heartbeat has to be read to report it.
         replicas = Objects.requireNonNullElse(replicas, Map.of());
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);
+        haAssets = Objects.requireNonNullElse(haAssets, HaAssets.NONE);
         release = release == 0 ? ReleaseNumber.of(profile).number() : release;
     }
 

@@ -109,6 +109,20 @@ public final class LivePeers {
                 .toList();
     }
 
+    /** How many replicated consumers a server holds, by the reports of their leaders. */
+    public int replicatedConsumersOn(String server) {
+        return online().values().stream()
+                .mapToInt(heartbeat -> heartbeat.haAssets().ledConsumers().getOrDefault(server, 0))
+                .sum();
+    }
+
+    /** Whether a server that holds so many replicated streams may get one more replicated stream or consumer. */
+    public boolean hasPlaceForHaAsset(String server, int replicatedStreams) {
+        Heartbeat last = lastOf(server);
+        int max = last == null ? 0 : last.haAssets().max();
+        return max == 0 || replicatedStreams + replicatedConsumersOn(server) < max;
+    }
+
     /** Whether a server that is online takes over the store of nats-server. */
     public boolean isAnyTakingOver() {
         for (Heard heard : servers.values()) {

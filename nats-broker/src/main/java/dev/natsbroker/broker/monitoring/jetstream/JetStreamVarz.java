@@ -84,7 +84,7 @@ public record JetStreamVarz(JetStreamView view, @Nullable ClusterFigures cluster
                 BigInteger.valueOf(usage.reserved(true)),
                 BigInteger.valueOf(usage.reserved(false)),
                 view.engine().accounts().size(),
-                cluster == null ? 0 : cluster.groups().size() + 1,
+                cluster == null ? 0 : cluster.haAssets() + 1, // as with nats-server, the meta group counts
                 view.api());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.HaAssets;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
@@ -47,7 +48,8 @@ class StreamPlacerTest {
                         false,
                         Map.of(),
                         RecoveryStatus.NONE,
-                        ReleaseNumber.OWN.number()));
+                        ReleaseNumber.OWN.number(),
+                        HaAssets.NONE));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

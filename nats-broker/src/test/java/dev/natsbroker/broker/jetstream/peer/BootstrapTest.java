@@ -59,7 +59,8 @@ class BootstrapTest {
                 false,
                 Map.of(),
                 RecoveryStatus.NONE,
-                ReleaseNumber.OWN.number());
+                ReleaseNumber.OWN.number(),
+                HaAssets.NONE);
     }
 
     private static final class Clock implements ClusterClock {
