@@ -140,7 +140,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         if (setup.disk().exists(root.scratch())) {
             Folders.remove(setup.disk(), root.scratch());
         }
-        JetStreamRecovery recovery = new JetStreamRecovery(setup, root, logs.recovery(), stores, lanes.size());
+        JetStreamRecovery recovery = new JetStreamRecovery(setup, root, logs.recovery(), stores);
         try {
             recovery.run();
         } catch (IOException | RuntimeException e) {

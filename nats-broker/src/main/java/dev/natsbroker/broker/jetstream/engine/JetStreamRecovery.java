@@ -53,7 +53,6 @@ final class JetStreamRecovery {
     private final StoreRoot root;
     private final LogRecovery logs;
     private final LaneStores stores;
-    private final int laneCount;
     private final Executor workers;
     private final ServerLog log;
     private final Queue<Recovered> opened = new ConcurrentLinkedQueue<>();
@@ -61,11 +60,10 @@ final class JetStreamRecovery {
     private List<Recovered> recovered = List.of();
     private long startPosition;
 
-    JetStreamRecovery(JetStreamSetup setup, StoreRoot root, LogRecovery logs, LaneStores stores, int laneCount) {
+    JetStreamRecovery(JetStreamSetup setup, StoreRoot root, LogRecovery logs, LaneStores stores) {
         this.root = root;
         this.logs = logs;
         this.stores = stores;
-        this.laneCount = laneCount;
         this.workers = setup.storage().background();
         this.log = setup.log();
     }
@@ -96,7 +94,7 @@ final class JetStreamRecovery {
             Path kept = root.keepJournal(logs.startPosition());
             log.warn("JetStream: a copy of the journal with the entries of unreadable streams is kept in " + kept);
         }
-        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), laneCount, workers);
+        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), workers);
         startPosition = logs.startPosition();
     }
 

@@ -131,6 +131,8 @@ public final class StreamHosting {
         return storage.lane().lane().ask(() -> {
             copy.close(isDeleted);
             storage.delete();
+            // The stream may live on elsewhere, and this journal would not learn of its erasures.
+            storage.lane().local().commands().eraseEntries();
             storage.lane().streams().decrementAndGet();
             return true;
         });

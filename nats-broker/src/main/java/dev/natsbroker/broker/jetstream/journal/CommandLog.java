@@ -26,6 +26,12 @@ public interface CommandLog {
     /** Notifies the log that the stores beside it have no space, so that it releases what it can. */
     default void lackSpace() {}
 
+    /**
+     * Notifies the log that the entries so far may hold a message that must not stay in any file. It soon checkpoints its assets, and then deletes
+     * these entries from the disk.
+     */
+    default void eraseEntries() {}
+
     /** Whether every {@link #append} fails from now on. */
     default boolean hasFailed() {
         return false;

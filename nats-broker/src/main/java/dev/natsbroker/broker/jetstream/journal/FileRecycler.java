@@ -34,9 +34,17 @@ final class FileRecycler {
 
     /** Deletes spares because there is no space. */
     void dropSurplus() {
-        List<JournalFile> surplus = files.takeSurplusSpares();
-        if (!surplus.isEmpty()) {
-            retire(surplus, 0, 0);
+        delete(files.takeSurplusSpares());
+    }
+
+    /** Deletes the spares that may hold erased messages. */
+    void dropErased() {
+        delete(files.takeErasedSpares());
+    }
+
+    private void delete(List<JournalFile> spares) {
+        if (!spares.isEmpty()) {
+            retire(spares, 0, 0);
         }
     }
 
@@ -56,6 +64,7 @@ final class FileRecycler {
         running--;
         kept.forEach(JournalFile::retired); // after the zeros that were planned before
         files.addSpares(kept);
+        dropErased();
         onRecycled.run();
     }
 }

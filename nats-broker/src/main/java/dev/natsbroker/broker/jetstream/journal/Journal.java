@@ -32,6 +32,7 @@ public final class Journal implements SharedLog {
     private final FullDiskCheckpoint replacement;
     private final FullDisk fullDisk;
     private final Committer committer;
+    private final JournalErasure erasure;
     private final Closing closing = new Closing();
 
     private Journal(Disk disk, Path directory, long start, JournalSetup setup) {
@@ -47,6 +48,7 @@ public final class Journal implements SharedLog {
         replacement = new FullDiskCheckpoint(status, group, pendingBlock, checkpointer);
         fullDisk = new FullDisk(setup, status, files, space, recycler, checkpointer, replacement, this::checkpoint);
         committer = new Committer(setup, status, files, pendingBlock, group, space, recycler, checkpointer, fullDisk);
+        erasure = new JournalErasure(setup, status, files, recycler, committer);
     }
 
     /**
@@ -63,7 +65,7 @@ public final class Journal implements SharedLog {
         disk.syncDirectory(Objects.requireNonNull(parent.getParent()));
         disk.syncDirectory(parent);
         Journal journal = new Journal(disk, directory, startPosition, setup);
-        journal.files.open();
+        journal.files.requireRecovered();
         journal.files.markCheckpoint(startPosition);
         return journal;
     }
@@ -129,6 +131,11 @@ public final class Journal implements SharedLog {
     @Override
     public void lackSpace() {
         space.storesLackSpace();
+    }
+
+    @Override
+    public void eraseEntries() {
+        erasure.request(position());
     }
 
     /** Whether the disk is full, so that the caller should reject what it can. */

@@ -17,6 +17,10 @@ final class JournalFile {
     private final Disk disk;
     private final DiskFile file;
     private final int pageBytes;
+
+    /** No use of this file has held an entry before this position. */
+    private final long firstPosition;
+
     /** The same file opened for direct I/O; null if it is not or cannot be. */
     private final @Nullable DiskFile uncached;
 
@@ -45,16 +49,16 @@ final class JournalFile {
     private long allocated;
 
     /** @param through whether to use direct I/O where the disk supports it */
-    JournalFile(Disk disk, Path path, FileId id, long capacity, boolean through) throws IOException {
+    JournalFile(Disk disk, Path path, FileId id, long capacity, long firstPosition, boolean through)
+            throws IOException {
         this.disk = disk;
+        this.firstPosition = firstPosition;
         this.path = path;
         this.id = id;
         this.capacity = capacity;
         this.pageBytes = BlockFormat.pageBytes(disk);
         this.file = disk.open(path);
-        endWithASector(Long.MAX_VALUE);
         this.uncached = through ? disk.openUncached(path, pageBytes) : null;
-        this.writtenTo = alignUp(file.size(), true);
     }
 
     /** Cuts off a partial sector left by an earlier use, which would look like a journal that was truncated. */
@@ -103,9 +107,9 @@ final class JournalFile {
         return writtenTo;
     }
 
-    /** Whether it was once a larger file, for a single large entry. */
-    boolean isOversized() {
-        return writtenTo > alignUp(capacity, true);
+    /** Whether it may hold entries before {@code position}, if only as the remains of an earlier use. */
+    boolean mayHoldEntriesBefore(long position) {
+        return firstPosition < position;
     }
 
     /** The offset of the next block. */

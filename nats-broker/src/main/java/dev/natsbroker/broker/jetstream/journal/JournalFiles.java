@@ -25,6 +25,9 @@ final class JournalFiles {
     private final Deque<JournalFile> spares = new ArrayDeque<>();
     private long nextGeneration;
 
+    /** A file that may hold entries before this position takes no more blocks, and is not reused. Read by the sync thread, too. */
+    private volatile long erasedBefore;
+
     JournalFiles(Disk disk, Path directory, JournalSetup setup, long firstGeneration) {
         this.disk = disk;
         this.directory = directory;
@@ -34,31 +37,31 @@ final class JournalFiles {
         this.nextGeneration = firstGeneration;
     }
 
-    /** Takes over the spares in the directory. */
-    void open() throws IOException {
+    void requireRecovered() throws IOException {
         for (Path path : disk.list(directory)) {
             String name = String.valueOf(path.getFileName());
-            FileId id = FileId.parse(path);
-            if (id == null || DowngradeGuard.isAt(path)) {
-                continue;
-            }
-            if (name.endsWith(BlockFormat.IN_USE)) {
+            if (FileId.parse(path) != null && !DowngradeGuard.isAt(path) && name.endsWith(BlockFormat.IN_USE)) {
                 throw new IllegalStateException(
                         "The journal in " + directory + " has not been recovered: it holds " + name);
-            }
-            if (name.endsWith(BlockFormat.SPARE)) {
-                openSpare(path, id);
             }
         }
     }
 
-    private void openSpare(Path path, FileId id) throws IOException {
-        JournalFile file = new JournalFile(disk, path, id, options.fileBytes(), through);
-        if (spares.size() < options.sparesMax() && !file.isOversized()) {
-            spares.add(file);
-        } else {
-            file.delete();
-        }
+    /** Ends the use of all files that may hold entries before {@code position}. */
+    void eraseBefore(long position) {
+        erasedBefore = position;
+    }
+
+    /** Whether a file is to be deleted because of {@link #eraseBefore}. */
+    boolean isErased(JournalFile file) {
+        return file.mayHoldEntriesBefore(erasedBefore);
+    }
+
+    /** Removes the spares that are {@linkplain #isErased erased}. */
+    List<JournalFile> takeErasedSpares() {
+        List<JournalFile> erased = spares.stream().filter(this::isErased).toList();
+        spares.removeAll(erased);
+        return erased;
     }
 
     /** The file that is written; null before the first block and after everything was retired. */
@@ -87,14 +90,14 @@ final class JournalFiles {
         CheckpointMarker.write(disk, directory, position);
     }
 
-    /** Starts the next file, with space for a block. Nothing of it is durable until it is synced. */
-    JournalFile next(long blockBytes) throws IOException {
+    /** Starts the next file, with space for a block that begins at {@code position}. Nothing of it is durable until it is synced. */
+    JournalFile next(long blockBytes, long position) throws IOException {
         long capacity = Math.max(options.fileBytes(), BlockFormat.alignUp(BlockFormat.FILE_HEADER_BYTES + blockBytes));
         FileId id = new FileId(nextGeneration, salts.getAsLong());
         JournalFile spare = capacity == options.fileBytes() ? spares.peek() : null;
         JournalFile file = spare != null
                 ? spare
-                : new JournalFile(disk, directory.resolve(id.name(BlockFormat.SPARE)), id, capacity, through);
+                : new JournalFile(disk, directory.resolve(id.name(BlockFormat.SPARE)), id, capacity, position, through);
         try {
             file.begin(id, capacity);
         } catch (IOException e) {
@@ -111,13 +114,13 @@ final class JournalFiles {
         return file;
     }
 
-    /** Releases the files that end at or before {@code position}, and the one that is being written only if {@code all}. */
+    /** Releases the files that end at or before {@code position}, and the one that is being written only if {@code all} or it is erased. */
     List<JournalFile> release(long position, boolean all) {
         List<JournalFile> released = new ArrayList<>();
         JournalFile last = inUse.peekLast();
         for (Iterator<JournalFile> files = inUse.iterator(); files.hasNext(); ) {
             JournalFile file = files.next();
-            if (file.endPosition() <= position && (all || file != last)) {
+            if (file.endPosition() <= position && (all || file != last || isErased(file))) {
                 files.remove();
                 released.add(file);
             }
@@ -152,7 +155,7 @@ final class JournalFiles {
     List<JournalFile> retire(List<JournalFile> released, int wanted, long most) throws IOException {
         List<JournalFile> kept = new ArrayList<>();
         for (JournalFile file : released) {
-            if (kept.size() < wanted && file.capacity() == options.fileBytes()) {
+            if (kept.size() < wanted && file.capacity() == options.fileBytes() && !isErased(file)) {
                 file.retire(most);
                 kept.add(file);
             } else {
@@ -162,20 +165,24 @@ final class JournalFiles {
         return kept;
     }
 
-    /** Closes all files; the first failure is thrown when all have been tried. */
+    /** Closes all files, and deletes the spares; the first failure is thrown when all have been tried. */
     void close() throws IOException {
         IOException failure = null;
         List<JournalFile> all = new ArrayList<>(inUse);
         all.addAll(spares);
-        inUse.clear();
-        spares.clear();
         for (JournalFile file : all) {
             try {
-                file.close();
+                if (spares.contains(file)) {
+                    file.delete();
+                } else {
+                    file.close();
+                }
             } catch (IOException e) {
                 failure = e;
             }
         }
+        inUse.clear();
+        spares.clear();
         if (failure != null) {
             throw failure;
         }

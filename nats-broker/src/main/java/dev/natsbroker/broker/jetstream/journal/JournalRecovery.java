@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class JournalRecovery implements LogRecovery {
-    private static final Pattern LANE = Pattern.compile("lane-(\\d{1,9})");
+    private static final Pattern LANE = Pattern.compile("lane-\\d{1,9}");
 
     /** The last two are of nats-server, if it had an account named "journal". */
     private static final Set<String> NO_LANES = Set.of(BootMarker.NAME, "streams", "_js_");
@@ -44,14 +44,13 @@ public final class JournalRecovery implements LogRecovery {
     /** Each start begins at a multiple of this, far beyond what a crash can have hidden: no position is used twice. */
     private static final long START_STEP = 1L << 40;
 
-    /** With less free disk space than this, spare files are not kept. */
+    /** With less free disk space than this, spare files are deleted before the checkpoints are written. */
     private static final long LITTLE_SPACE = 16 << 20;
 
     private final Disk disk;
     private final Path directory;
 
     private final List<LaneRecovery> lanes = new ArrayList<>();
-    private final List<Integer> laneNumbers = new ArrayList<>();
     private final List<Path> foreign = new ArrayList<>();
     private boolean scanned;
     private long entries;
@@ -101,9 +100,7 @@ public final class JournalRecovery implements LogRecovery {
             }
             Matcher lane = LANE.matcher(String.valueOf(path.getFileName()));
             if (lane.matches() && disk.isDirectory(path)) {
-                int number = Integer.parseInt(lane.group(1));
                 lanes.add(new LaneRecovery(disk, path, isOfThisBoot));
-                laneNumbers.add(number);
             } else {
                 foreign.add(path);
             }
@@ -167,13 +164,13 @@ public final class JournalRecovery implements LogRecovery {
     }
 
     /** Finishes the recovery on the calling thread alone. */
-    void finish(Iterable<? extends JournaledAsset> assets, int laneCount) throws IOException {
-        finish(assets, laneCount, task -> {});
+    void finish(Iterable<? extends JournaledAsset> assets) throws IOException {
+        finish(assets, task -> {});
     }
 
     /** {@inheritDoc} Files of a lane with damage are kept under another name ({@code .damaged}). */
     @Override
-    public void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers) throws IOException {
+    public void finish(Iterable<? extends JournaledAsset> assets, Executor helpers) throws IOException {
         if (disk.usableBytes(directory) < LITTLE_SPACE) {
             for (LaneRecovery lane : lanes) {
                 lane.deleteSpares();
@@ -187,8 +184,8 @@ public final class JournalRecovery implements LogRecovery {
             works.add(() -> finish(asset));
         }
         SideBySide.run(helpers, works);
-        for (int i = 0; i < lanes.size(); i++) {
-            lanes.get(i).finish(startPosition, laneNumbers.get(i) < laneCount);
+        for (LaneRecovery lane : lanes) {
+            lane.finish(startPosition);
         }
         BootMarker.write(disk, directory); // last: writes torn by a power loss must never appear to belong to this boot
     }

@@ -317,10 +317,10 @@ final class LaneRecovery {
 
     /**
      * Discards everything before {@code position}. The files are not recycled: they may hold entries that were not applied (torn ones, or
-     * those of an incomplete group), which the next recovery could find after its last block. The same holds for spares after a power loss:
-     * one may have been in use and have lost its new name.
+     * those of an incomplete group), which the next recovery could find after its last block. A spare may have
+     * been in use and have lost its new name in a power loss, or hold messages that were erased.
      */
-    void finish(long position, boolean laneGoesOn) throws IOException {
+    void finish(long position) throws IOException {
         CheckpointMarker.write(disk, directory, position);
         // Markers first: after a kill they would indicate that the files are missing.
         for (Path path : disk.list(directory)) {
@@ -336,9 +336,7 @@ final class LaneRecovery {
                 disk.delete(file);
             }
         }
-        if (!laneGoesOn || !isOfThisBoot) {
-            deleteSpares();
-        }
+        deleteSpares();
         disk.syncDirectory(directory);
     }
 

@@ -44,8 +44,7 @@ public interface LogRecovery {
      * Makes the replayed state durable, so that the old entries are not needed any more.
      *
      * @param assets all assets of these logs
-     * @param laneCount the number of lanes; files of others are deleted
      * @param helpers work on several assets in parallel, along with the calling thread
      */
-    void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers) throws IOException;
+    void finish(Iterable<? extends JournaledAsset> assets, Executor helpers) throws IOException;
 }

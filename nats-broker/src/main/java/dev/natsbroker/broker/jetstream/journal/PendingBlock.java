@@ -128,11 +128,13 @@ final class PendingBlock {
 
     private JournalFile fileFor(int bytes, boolean through) throws IOException {
         JournalFile current = files.current();
-        if (current != null && current.ensureCapacity(bytes, through)) {
-            return current;
+        if (current != null && !files.isErased(current)) {
+            if (current.ensureCapacity(bytes, through)) {
+                return current;
+            }
+            fileFull = true;
         }
-        fileFull |= current != null;
-        JournalFile next = files.next(bytes);
+        JournalFile next = files.next(bytes, group.placed());
         next.ensureCapacity(bytes, through);
         return next;
     }

@@ -208,19 +208,16 @@ class JournalRecoveryTest {
         while (rig.files(".spare").isEmpty()) {
             rig.appendDurably(1, 200);
         }
-        long before = rig.next;
-        rig.disk = rig.disk.image(false);
-        rig.recover();
-        rig.open();
-        assertThat(rig.files(".spare")).isNotEmpty();
+        List<Path> spares = rig.files(".spare");
         // The first block of the new file lies where the first of the old one lay, and all others of that follow it.
-        rig.appendDurably(2, 200);
+        while (rig.files(".spare").containsAll(spares)) {
+            rig.appendDurably(1, 200);
+        }
         rig.disk = rig.disk.crash();
         rig.recover();
 
-        assertThat(rig.numbers(1)).isEqualTo(upTo(before));
-        assertThat(rig.numbers(2)).containsExactly(before);
-        assertThat(rig.report.entries()).isEqualTo(1);
+        assertThat(rig.numbers(1)).isEqualTo(upTo(rig.next));
+        assertThat(rig.report.damages()).isEmpty();
         assertThat(rig.report.tornBlocks()).isZero();
     }
 

@@ -59,7 +59,7 @@ final class JournalRig {
     }
 
     void open() throws IOException {
-        recovery.finish(assets.values(), 1);
+        recovery.finish(assets.values());
         assets.values().forEach(asset -> asset.dirty = false);
         sync = new SteppedSync();
         lane = new TestLane();

@@ -112,7 +112,7 @@ final class JournalSimulation {
             throw new AssertionError("Starts at " + recovery.startPosition() + " after " + highest);
         }
         int count = 1 + random.nextInt(3);
-        recovery.finish(assets.values(), count);
+        recovery.finish(assets.values());
         sync = new SteppedSync();
         SpaceReserve reserve = new SpaceReserve(disk, JournalRig.STORE.resolve("reserve"), options.reserveBytes());
         reserve.giveUp();
@@ -182,7 +182,8 @@ final class JournalSimulation {
     }
 
     private void rare() {
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(9)) {
+            case 8 -> any().journal.eraseEntries();
             case 0 -> any().journal.checkpoint();
             case 1 -> {
                 wasFull = true;

@@ -196,8 +196,7 @@ public final class MemoryLogs implements LogSource {
         }
 
         @Override
-        public void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers)
-                throws IOException {
+        public void finish(Iterable<? extends JournaledAsset> assets, Executor helpers) throws IOException {
             for (JournaledAsset asset : assets) {
                 CheckpointWork work = asset.checkpoint(startPosition);
                 work.write();

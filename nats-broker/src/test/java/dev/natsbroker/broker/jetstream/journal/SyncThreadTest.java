@@ -100,7 +100,7 @@ class SyncThreadTest {
         try (SyncThread sync = new SyncThread("sync")) {
             JournalRecovery recovery = new JournalRecovery(Disk.system(), journals);
             recovery.replay(asset -> null);
-            recovery.finish(List.of(), 1);
+            recovery.finish(List.of());
             CountDownLatch durable = new CountDownLatch(1);
             long[] end = new long[1];
             RealLane lane = new RealLane(laneThread, position -> {

@@ -208,6 +208,14 @@ public final class LaneLog implements LogListener {
         }
 
         @Override
+        public void eraseEntries() {
+            SharedLog own = log;
+            if (own != null) { // a recovery deletes all files of the journal
+                own.eraseEntries();
+            }
+        }
+
+        @Override
         public boolean hasFailed() {
             return required().hasFailed();
         }
