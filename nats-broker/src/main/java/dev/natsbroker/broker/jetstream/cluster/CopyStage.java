@@ -234,9 +234,10 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
         });
     }
 
+    /** A copy that shares files with the source must not overwrite them. Its move starts again after an erasure. */
     private CompletableFuture<Step> copyDeletions() {
         return fetch(MoveCalls.GAPS, nextGap)
-                .thenCompose(page -> write(copy -> page.apply(copy.store())))
+                .thenCompose(page -> write(copy -> page.apply(copy.store(), !hasExports())))
                 .thenApply(next -> {
                     nextGap = next;
                     if (next != 0) {

@@ -25,8 +25,22 @@ public record GapPage(long first, long[] bounds, long next) {
         return new GapPage(store.firstSequence(), bounds.build().toArray(), next);
     }
 
-    /** Removes the messages, or some of them if they are many; returns where to continue, 0 at the end. */
-    public long apply(StreamStore store) {
+    /**
+     * Removes the messages, or some of them if they are many; returns where to continue, 0 at the end.
+     *
+     * @param mayBeErased whether the source may have erased some of them. It does not record which, so all are erased here
+     */
+    public long apply(StreamStore store, boolean mayBeErased) {
+        long oldest = store.firstSequence();
+        long messages = store.messages();
+        long rest = removeFrom(store);
+        if (mayBeErased && store.messages() < messages) {
+            store.eraseRemoved(oldest, store.lastSequence());
+        }
+        return rest;
+    }
+
+    private long removeFrom(StreamStore store) {
         store.purge(EVERYTHING, Math.min(first, store.lastSequence() + 1), 0);
         int removed = 0;
         for (int i = 0; i < bounds.length; i += 2) {

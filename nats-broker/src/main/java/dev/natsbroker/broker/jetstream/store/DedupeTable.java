@@ -1,11 +1,12 @@
 package dev.natsbroker.broker.jetstream.store;
 
 import dev.natsbroker.broker.subject.Subjects;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,8 @@ public final class DedupeTable implements MessageIdTable {
     /** The number of entries migrated from the old table to the resized one with each new entry. */
     private static final int MOVES = 8;
 
-    /** Longer ids are stored as their digest, after two bytes with which no id can begin. */
+    /** Longer ids are stored as their {@linkplain IdDigest digest}. */
     public static final int ID_MAX = 256;
-
-    private static final byte[] DIGEST = {'\r', '\n'};
 
     private static final long[] NO_SLOTS = {};
     private static final long LOW = 0xFFFF_FFFFL;
@@ -218,7 +217,7 @@ public final class DedupeTable implements MessageIdTable {
             return 0;
         }
         if (length > ID_MAX) {
-            byte[] digest = digest(id, offset, length);
+            byte[] digest = new IdDigest().of(id, offset, length);
             return find(digest, 0, digest.length);
         }
         int hash = Subjects.hash(id, offset, length, seed);
@@ -239,7 +238,7 @@ public final class DedupeTable implements MessageIdTable {
             return;
         }
         if (length > ID_MAX) {
-            byte[] digest = digest(id, offset, length);
+            byte[] digest = new IdDigest().of(id, offset, length);
             put(digest, 0, digest.length, sequence, dateNanos);
             return;
         }
@@ -259,16 +258,59 @@ public final class DedupeTable implements MessageIdTable {
         enter(id, offset, length, hash, sequence, dateNanos);
     }
 
-    /** The form in which an id of more than {@link #ID_MAX} bytes is stored. */
-    public static byte[] digest(byte[] id, int offset, int length) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(id, offset, length);
-            byte[] digest = Arrays.copyOf(DIGEST, DIGEST.length + sha256.getDigestLength());
-            System.arraycopy(sha256.digest(), 0, digest, DIGEST.length, digest.length - DIGEST.length);
-            return digest;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
+    /**
+     * Replaces the ids of some sequences by their {@linkplain IdDigest digests}, under which they are found from then on.
+     *
+     * @param to inclusive
+     * @param isErased selects among the sequences of that range
+     * @param onReplaced gets the number of each entry that has changed
+     */
+    public void replaceByDigests(long from, long to, LongPredicate isErased, LongConsumer onReplaced) {
+        LongPredicate isReplaced = number -> {
+            Chunk chunk = chunk(number);
+            int start = chunk.start(at(number));
+            int length = chunk.ends[at(number)] - start;
+            return length > 0 && !IdDigest.isDigest(chunk.ids, start, length) && isErased.test(sequenceOf(number));
+        };
+        long end = numberAt(to + 1);
+        long next;
+        for (long number = numberAt(from); number < end; number = next) {
+            next = Math.min(end, (number >>> CHUNK_BITS) + 1 << CHUNK_BITS);
+            long[] replaced = LongStream.range(number, next).filter(isReplaced).toArray();
+            if (replaced.length > 0) {
+                replaceInChunk(replaced);
+                Arrays.stream(replaced).forEach(onReplaced);
+            }
+        }
+    }
+
+    /** Copies the chunk, because {@link Entries} may be reading it. */
+    private void replaceInChunk(long[] numbers) {
+        Chunk before = chunk(numbers[0]);
+        Chunk after = new Chunk();
+        IdDigest digest = new IdDigest();
+        long base = numbers[0] - at(numbers[0]);
+        System.arraycopy(before.sequences, 0, after.sequences, 0, CHUNK);
+        System.arraycopy(before.dates, 0, after.dates, 0, CHUNK);
+        System.arraycopy(before.hashes, 0, after.hashes, 0, CHUNK);
+        for (int at = at(Math.max(head, base)); at < Math.min(CHUNK, tail - base); at++) {
+            int start = before.start(at);
+            int length = before.ends[at] - start;
+            if (Arrays.binarySearch(numbers, base + at) < 0) {
+                after.keep(at, before.ids, start, length);
+            } else {
+                after.keep(at, digest.of(before.ids, start, length), 0, IdDigest.BYTES);
+                after.hashes[at] = Subjects.hash(after.ids, after.start(at), IdDigest.BYTES, seed);
+                idBytes += IdDigest.BYTES - length;
+            }
+        }
+        chunks[(int) (base >>> CHUNK_BITS) & (chunks.length - 1)] = after;
+        for (long number : numbers) {
+            long former = slot(before.hashes[at(number)], number);
+            if (free(slots, former) || free(old, former)) { // otherwise a later entry of the same id has the slot
+                int hash = after.hashes[at(number)];
+                slots[slotOf(slots, after.ids, after.start(at(number)), IdDigest.BYTES, hash)] = slot(hash, number);
+            }
         }
     }
 

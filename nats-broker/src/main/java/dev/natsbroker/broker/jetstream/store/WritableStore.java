@@ -37,6 +37,9 @@ public interface WritableStore extends ReadableStore {
      */
     boolean remove(long sequence, boolean erase);
 
+    /** Erases what the store's files still hold of the removed messages in a range, {@code to} inclusive. */
+    default void eraseRemoved(long from, long to) {}
+
     /**
      * Removes the messages that match {@code filter} and have a sequence below {@code belowSequence}, all but the last {@code keep} of them.
      * With filter {@code ">"} and a {@code belowSequence} beyond last + 1, the store continues at that sequence.

@@ -33,6 +33,25 @@ class DedupeTableTest {
     }
 
     @Test
+    void shouldFindErasedIdsOnlyByTheirDigestsWhileItGrows() {
+        DedupeTable table = new DedupeTable(1);
+        for (int sequence = 1; sequence <= 1_000; sequence++) {
+            put(table, "id" + sequence, sequence, 0);
+            table.replaceByDigests(sequence / 2, sequence / 2 + 5, each -> each % 3 == 0, number -> {});
+        }
+
+        for (int sequence = 1; sequence <= 1_000; sequence++) {
+            byte[] id = bytes("id" + sequence);
+            boolean isErased = sequence % 3 == 0 && sequence <= 505;
+            assertThat(table.find(id, 0, id.length)).isEqualTo(isErased ? 0 : sequence);
+            assertThat(table.find(new IdDigest().of(id, 0, id.length), 0, IdDigest.BYTES))
+                    .isEqualTo(isErased ? sequence : 0);
+            table.removeFirst();
+        }
+        assertThat(table.bytes()).isZero();
+    }
+
+    @Test
     void shouldFindIdsWhileItShrinks() {
         DedupeTable table = new DedupeTable(1);
         IntStream.rangeClosed(1, 100_000).forEach(sequence -> put(table, "id" + sequence, sequence, 0));

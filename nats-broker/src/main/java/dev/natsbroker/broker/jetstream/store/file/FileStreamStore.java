@@ -79,6 +79,7 @@ public final class FileStreamStore implements StreamStore {
         replay = new StreamReplay(context, messages, metadata, held);
         asset = new StoreAsset(context, messages, metadata, replay);
         large.thenRun(messages.segments()::markLarge);
+        messages.removal().onErased((from, to) -> metadata.extras().ids().erase(from, to, sequence -> !has(sequence)));
     }
 
     /** The store in an existing directory, of which only the description is read. */
@@ -210,6 +211,11 @@ public final class FileStreamStore implements StreamStore {
     @Override
     public boolean remove(long sequence, boolean erase) {
         return messages.logged().remove(sequence, erase);
+    }
+
+    @Override
+    public void eraseRemoved(long from, long to) {
+        messages.logged().eraseRemoved(from, to);
     }
 
     @Override

@@ -26,8 +26,15 @@ record MessageRepair(StoreContext context, FileMessages messages) {
     record Batch(List<SegmentPatches.Patch> patches, SequenceSet fetched) {
         /** Blocks on disk I/O. */
         void write() throws IOException {
-            for (SegmentPatches.Patch patch : patches) {
-                patch.write();
+            try {
+                for (SegmentPatches.Patch patch : patches) {
+                    patch.write();
+                }
+            } catch (IOException e) {
+                for (SegmentPatches.Patch patch : patches) {
+                    patch.discard();
+                }
+                throw e;
             }
         }
     }
@@ -75,12 +82,13 @@ record MessageRepair(StoreContext context, FileMessages messages) {
     }
 
     private void delete(long from, long to) {
-        if (from <= messages.totals().first()
-                && !context.missing().erases()
-                && context.damage().sequences().count() == 0) {
+        if (from <= messages.totals().first() && context.damage().sequences().count() == 0) {
             purgeUpTo(to);
         }
-        messages.changes().removeAll(from, to, context.missing().erases());
+        messages.changes().removeAll(from, to);
+        if (context.missing().erases()) {
+            messages.removal().eraseRemoved(from, to); // also those that a purge in the log has taken meanwhile
+        }
         context.missing().remove(RepairPart.DELETIONS, from, to);
         context.missing().remove(RepairPart.MESSAGES, from, to);
     }

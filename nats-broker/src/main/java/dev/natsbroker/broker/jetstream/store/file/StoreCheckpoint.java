@@ -172,7 +172,7 @@ final class StoreCheckpoint implements CheckpointWork {
             disk.delete(path);
         }
         consumers.deleteObsolete(disk, context.files());
-        segments.rewrite(disk, context.files());
+        segments.rewrite();
     }
 
     @Override

@@ -90,6 +90,16 @@ record StoreLoading(
         }
         if (isCutShort) {
             context.files().sync(context.disk());
+            repeatErasuresOfRepair(expected, target);
+        }
+    }
+
+    /** No entry of the log repeats what a repair has erased, and the checkpoint that has recorded the deletion may not have overwritten it. */
+    private void repeatErasuresOfRepair(@Nullable Inventory expected, @Nullable Inventory target) {
+        Inventory.Extent extent = expected == null ? null : expected.extent();
+        if ((target != null || extent != null && !extent.complete())
+                && context.progress().erasedAt() > 0) {
+            messages.removal().eraseRemoved(1, messages.totals().last());
         }
     }
 

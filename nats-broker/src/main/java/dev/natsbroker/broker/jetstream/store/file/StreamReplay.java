@@ -263,7 +263,7 @@ final class StreamReplay {
 
         @Override
         public void deletes(SequenceRanges ranges, long number) {
-            ranges.forEach((from, to) -> messages.changes().removeAll(from, to, false));
+            ranges.forEach((from, to) -> messages.changes().removeAll(from, to));
         }
 
         @Override

@@ -226,11 +226,9 @@ public final class PublishChecks {
 
     private @Nullable ApiError lastIdAndRollup(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
-        if (headers.hasValue(PublishHeader.EXPECTED_LAST_MSG_ID)) {
-            byte[] last = ids.last();
-            if (!headers.is(PublishHeader.EXPECTED_LAST_MSG_ID, last)) {
-                return JetStreamError.STREAM_WRONG_LAST_MSG_ID.with(new String(last, StandardCharsets.UTF_8));
-            }
+        if (headers.hasValue(PublishHeader.EXPECTED_LAST_MSG_ID)
+                && !ids.isLast(headers.copy(PublishHeader.EXPECTED_LAST_MSG_ID))) {
+            return JetStreamError.STREAM_WRONG_LAST_MSG_ID.with(new String(ids.last(), StandardCharsets.UTF_8));
         }
         if (!headers.hasValue(PublishHeader.ROLLUP)) {
             return null;

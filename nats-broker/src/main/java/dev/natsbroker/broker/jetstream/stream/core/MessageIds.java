@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.IdDigest;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.MetadataStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -150,9 +151,15 @@ public final class MessageIds {
         lastLength = length;
     }
 
-    /** The id of the last message, empty if it had none. */
+    /** The id of the last message; empty if it had none, or only its digest is known. */
     public byte[] last() {
-        return Arrays.copyOf(last, lastLength);
+        return Arrays.copyOf(last, IdDigest.isDigest(last, 0, lastLength) ? 0 : lastLength);
+    }
+
+    /** Whether the last message had this id. */
+    public boolean isLast(byte[] id) {
+        byte[] stored = IdDigest.isDigest(last, 0, lastLength) ? new IdDigest().of(id, 0, id.length) : id;
+        return Arrays.equals(stored, 0, stored.length, last, 0, lastLength);
     }
 
     /** Releases expired ids even if nothing is published to the stream any more. */

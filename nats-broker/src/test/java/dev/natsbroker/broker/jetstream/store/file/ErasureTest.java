@@ -82,6 +82,56 @@ class ErasureTest {
     }
 
     @Test
+    void shouldRemoveASubjectThatOnlyTheMessageHadFromTheIndexWheneverThePowerIsCut() throws IOException {
+        for (int cut = 0; cut < 2 * OPERATIONS; cut++) {
+            FileStoreRig rig = new FileStoreRig(cut);
+            FileStreamStore store = rig.create();
+            for (int i = 1; i <= 20; i++) {
+                append(store, i == 2 ? SECRET : "s", "kept-" + i + "x".repeat(200));
+            }
+            rig.checkpoint(store);
+            store.tick();
+            store.tick(); // evicts the indexes
+            store.remove(2, true);
+
+            rig.disk.takeImageAfter(cut, true);
+            long position = rig.log.position();
+            store.asset().checkpoint(position).write();
+            assertThat(content(rig)).doesNotContain(SECRET);
+            rig.disk = rig.disk.image(true);
+            FileStreamStore opened = rig.open();
+            rig.checkpoint(opened);
+
+            assertThat(content(rig)).as("cut after " + cut).doesNotContain(SECRET);
+            FileStreamStore again = rig.crashAndOpen();
+            assertThat(again.damage()).isNull();
+            assertThat(again.countOf("s".getBytes(UTF_8), 0, 1)).isEqualTo(19);
+        }
+    }
+
+    @Test
+    void shouldEraseOnlyTheRemovedMessagesOfARangeAlsoInAReplay() throws IOException {
+        FileStoreRig rig = new FileStoreRig(1);
+        FileStreamStore store = rig.create();
+        for (int i = 1; i <= 20; i++) {
+            append(store, i % 9 == 1 ? SECRET : "kept-" + i + "x".repeat(200));
+        }
+        for (int i = 1; i <= 20; i += 9) {
+            store.remove(i, false);
+        }
+        rig.checkpoint(store);
+        assertThat(content(rig)).contains(SECRET);
+
+        store.eraseRemoved(1, 20);
+        FileStreamStore opened = rig.crashAndOpen();
+        rig.checkpoint(opened);
+
+        assertThat(content(rig)).doesNotContain(SECRET);
+        assertThat(text(opened, 11)).startsWith("kept-11");
+        assertThat(rig.crashAndOpen().messages()).isEqualTo(17);
+    }
+
+    @Test
     void shouldTakeABrokenDeletedMessageForDamage() throws IOException {
         FileStoreRig rig = new FileStoreRig(1);
         FileStreamStore store = rig.create();
@@ -97,10 +147,14 @@ class ErasureTest {
     }
 
     private static void append(FileStreamStore store, String payload) {
+        append(store, "s", payload);
+    }
+
+    private static void append(FileStreamStore store, String subject, String payload) {
         NewMessage message = new NewMessage();
         message.sequence = store.lastSequence() + 1;
         message.timeNanos = message.sequence;
-        message.subject("s".getBytes(UTF_8), 0, 1);
+        message.subject(subject.getBytes(UTF_8), 0, subject.length());
         message.headers(new byte[0], 0, 0);
         message.payload(payload.getBytes(UTF_8), 0, payload.length());
         store.append(message);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -196,6 +197,39 @@ class LargeStreamTest {
         store = rig.crashAndOpen();
 
         assertKeys(KEYS);
+    }
+
+    @Test
+    void shouldRecognizeTheIdsOfErasedMessagesWithoutStoringThem() {
+        for (int key = 0; key < KEYS; key++) {
+            append("key");
+            if (key % 500 == 199) {
+                rig.checkpoint(store);
+                store.remove(key + 1, true);
+                assertThat(find("id" + (key + 1))).isEqualTo(key + 1);
+            }
+        }
+        rig.checkpoint(store);
+
+        store = rig.crashAndOpen();
+
+        assertThat(IntStream.rangeClosed(1, KEYS)).allMatch(number -> find("id" + number) == number);
+        assertThat(List.of("id1200", "id1700"))
+                .allMatch(id -> Search.filesWith(id, rig.disk).isEmpty());
+    }
+
+    @Test
+    void shouldEraseAnExpiredIdThatSharesItsFileWithOthers() {
+        appendKeys(0, 3);
+        rig.checkpoint(store);
+        store.ids().removeFirst();
+
+        store.remove(1, true);
+        rig.checkpoint(store);
+
+        assertThat(Search.filesWith("id1", rig.disk)).isEmpty();
+        store = rig.crashAndOpen();
+        assertThat(List.of(find("id1"), find("id2"), find("id3"))).containsExactly(0L, 2L, 3L);
     }
 
     @Test

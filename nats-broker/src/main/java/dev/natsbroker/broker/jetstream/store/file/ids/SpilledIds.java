@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.ids;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.IdDigest;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class SpilledIds {
+
+    /** The key of the last sequence whose id is stored as a digest; no id begins like this. */
+    private static final byte[] LAST_DIGEST = {'\r', '\n'};
 
     private final StoreContext context;
     private final IdFiles files;
@@ -177,9 +181,17 @@ final class SpilledIds {
     private void index(long sequence, byte[] id, int offset, int length) {
         try {
             map.put(id, offset, length, value.clear().add(sequence));
+            if (IdDigest.isDigest(id, offset, length)) {
+                map.put(LAST_DIGEST, 0, LAST_DIGEST.length, value.clear().add(sequence));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The last sequence whose id is stored as a digest, or 0. */
+    long lastDigest() {
+        return isEmpty() ? 0 : find(LAST_DIGEST, 0, LAST_DIGEST.length);
     }
 
     /** The sequence stored with an id in the form of {@link DedupeTable}, or 0. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file.ids;
 
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.IdDigest;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
@@ -19,7 +20,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,17 @@ public final class StoredIds implements MessageIdTable {
     /** The number at which the empty file was written, or -1. */
     private long markedAt = -1;
 
+    /** The parts whose files have ids that were erased since the last checkpoint. */
+    private final Set<Long> erasedParts = new TreeSet<>();
+
+    /** The last sequence whose id is stored as a digest, or 0. */
+    private long lastDigest;
+
+    /** Whether that accounts for the ids that were spilled before the store was opened. */
+    private boolean knowsSpilledDigests;
+
+    private @Nullable IdDigest digest;
+
     public StoredIds(StoreContext context, DiskIndexes indexes) {
 
         this.context = context;
@@ -92,10 +107,23 @@ public final class StoredIds implements MessageIdTable {
 
     @Override
     public long find(byte[] id, int offset, int length) {
-        if (length > DedupeTable.ID_MAX) {
-            byte[] digest = DedupeTable.digest(id, offset, length);
-            return find(digest, 0, digest.length);
+        long sequence = length > DedupeTable.ID_MAX ? 0 : findStored(id, offset, length);
+        if (sequence != 0 || length == 0 || length <= DedupeTable.ID_MAX && !hasDigests()) {
+            return sequence;
         }
+        digest = digest == null ? new IdDigest() : digest;
+        return findStored(digest.of(id, offset, length), 0, IdDigest.BYTES);
+    }
+
+    private boolean hasDigests() {
+        if (!knowsSpilledDigests) {
+            knowsSpilledDigests = true;
+            lastDigest = Math.max(lastDigest, spilled.lastDigest());
+        }
+        return lastDigest != 0 && size() > 0 && lastDigest >= firstSequence();
+    }
+
+    private long findStored(byte[] id, int offset, int length) {
         long sequence = recent.find(id, offset, length);
         return sequence != 0 || length == 0 || spilled.isEmpty() ? sequence : spilled.find(id, offset, length);
     }
@@ -103,11 +131,30 @@ public final class StoredIds implements MessageIdTable {
     @Override
     public void put(byte[] id, int offset, int length, long sequence, long dateNanos) {
         recent.put(id, offset, length, sequence, dateNanos);
+        if (IdDigest.isDigest(id, offset, length)) {
+            lastDigest = sequence;
+        }
         if (length > 0
                 && recent.nextNumber() % idsPerPart == 0
                 && (!spilled.isEmpty() || trigger.isDue(recent.bytes()))) {
             spillOldestPart();
             spillOldestPart(); // two for each new one, so that no message waits for the whole table
+        }
+    }
+
+    /**
+     * Keeps only the digests of the ids of erased messages, so that their duplicates are still recognized. Ids that are spilled stay as they are.
+     *
+     * @param isErased selects among the sequences from {@code from} to {@code to}, inclusive
+     */
+    public void erase(long from, long to, LongPredicate isErased) {
+        recent.replaceByDigests(from, to, isErased, number -> {
+            erasedParts.add(number / idsPerPart);
+            loaded = Math.min(loaded, number);
+            lastDigest = Math.max(lastDigest, Math.min(to, recent.lastSequence()));
+        });
+        if (spilled.isEmpty() && recent.size() > 0 && from < recent.firstSequence()) {
+            erasedParts.add(recent.firstNumber() / idsPerPart); // its file may begin with expired ids
         }
     }
 
@@ -266,6 +313,13 @@ public final class StoredIds implements MessageIdTable {
         if (isMarked(messages) ? markedAt != next : recent.size() > 0 && written < next) {
             recentParts(written).forEach((part, entries) -> work.grown.put(files.assign(part, number), entries));
         }
+        for (long part : erasedParts) {
+            DedupeTable.Entries entries = recent.entries(part * idsPerPart, (part + 1) * idsPerPart);
+            if (entries.count() > 0) {
+                work.grown.put(files.assign(part, number), entries);
+            }
+        }
+        erasedParts.clear();
         written = next;
         markedAt = isMarked(messages) ? next : -1;
         long first = spilled.isEmpty() ? recent.firstNumber() / idsPerPart : spilled.firstPart();

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,13 +94,23 @@ final class Compaction {
         if (!nothingLeft) {
             SegmentContents contents = writer.contents();
             byte[] file = java.util.Arrays.copyOf(writer.output, writer.length);
-            FileFrame.replace(disk, context.files().segment(segment.first, generation), file);
-            FileFrame.replace(
-                    disk,
-                    context.files().index(segment.first, generation),
-                    IndexFile.encode(context.asset(), contents));
-            disk.syncDirectory(context.files().messages());
+            writeFiles(disk, file, IndexFile.encode(context.asset(), contents));
             result = contents;
+        }
+    }
+
+    /** Leaves no file after a failure, because no erasure would find it. */
+    private void writeFiles(Disk disk, byte[] file, byte[] index) throws IOException {
+        Path path = context.files().segment(segment.first, generation);
+        Path indexPath = context.files().index(segment.first, generation);
+        try {
+            FileFrame.replace(disk, path, file);
+            FileFrame.replace(disk, indexPath, index);
+            disk.syncDirectory(context.files().messages());
+        } catch (IOException e) {
+            disk.delete(path);
+            disk.delete(indexPath);
+            throw e;
         }
     }
 

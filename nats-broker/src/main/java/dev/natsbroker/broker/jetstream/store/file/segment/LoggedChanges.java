@@ -96,6 +96,12 @@ public final class LoggedChanges {
         }
     }
 
+    public void eraseRemoved(long from, long to) {
+        context.health().ensureAlive();
+        context.entries().eraseRemoved(from, to);
+        removal.eraseRemoved(from, to);
+    }
+
     public boolean remove(long sequence, boolean erase) {
         Segment segment = segments.live(sequence);
         if (segment == null) {

@@ -100,7 +100,7 @@ public record MessageChanges(
         if (!checkpointed) {
             replay(type, bytes, offset, length);
         } else if (type == JournalEntries.REMOVE && bytes[offset + 8] != 0) {
-            removal.eraseAgain(Bytes.getLong(bytes, offset));
+            replayErasure(bytes, offset, length);
         }
         return !checkpointed;
     }
@@ -121,7 +121,7 @@ public record MessageChanges(
                 } else {
                     context.damage().notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
                     if (bytes[offset + 8] != 0) {
-                        context.progress().markErased();
+                        replayErasure(bytes, offset, length);
                     }
                 }
             }
@@ -134,12 +134,21 @@ public record MessageChanges(
         }
     }
 
+    /** Another removal may have taken the message first, or the checkpoint that overwrites it was interrupted. */
+    private void replayErasure(byte[] bytes, int offset, int length) {
+        if (length == JournalEntries.ERASE_RANGE_BYTES) {
+            removal.eraseRemoved(Bytes.getLong(bytes, offset + 9), Bytes.getLong(bytes, offset + 17));
+        } else {
+            removal.eraseRemoved(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+        }
+    }
+
     /** Removes the live messages of a range, {@code to} inclusive. */
-    public void removeAll(long from, long to, boolean erase) {
+    public void removeAll(long from, long to) {
         for (long sequence = segments.nextLive(from);
                 sequence != 0 && sequence <= to;
                 sequence = segments.nextLive(sequence + 1)) {
-            removal.remove(Objects.requireNonNull(segments.live(sequence)), sequence, erase);
+            removal.remove(Objects.requireNonNull(segments.live(sequence)), sequence, false);
             context.progress().markDirty();
         }
     }

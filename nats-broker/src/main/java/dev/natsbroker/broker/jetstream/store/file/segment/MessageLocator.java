@@ -74,6 +74,7 @@ final class MessageLocator {
     int probableOffset(Segment segment, long sequence) {
         if (segment.index != null
                 || !segment.indexed
+                || segment.pinned
                 || ++segment.pointReads > segment.entries() / ENTRIES_PER_POINT_READ) {
             return NONE;
         }

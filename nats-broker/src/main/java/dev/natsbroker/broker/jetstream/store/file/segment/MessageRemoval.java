@@ -1,17 +1,11 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
-import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
-import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +14,18 @@ public final class MessageRemoval {
     private static final int AT_ONCE_MIN = 1 << 16;
     private static final int KEPT_AT_ONCE_MAX = 1 << 18;
 
-    /** A message in a file whose bytes are to be overwritten. */
-    record Erasure(Segment segment, long sequence) {}
-
     private final StoreContext context;
     private final SubjectCatalog subjects;
     private final Segments segments;
     private final SegmentWriter writer;
     private final MessageTotals totals;
     private final MessageLocator locator;
-    private List<Erasure> erasures = new ArrayList<>();
+
+    /** The sequences whose records the next checkpoint overwrites, if they are deleted. */
+    private SequenceSet erasures = new SequenceSet();
+
     private @Nullable RemovalListener listener;
+    private RangeVisitor onErased = (from, to) -> {};
     private byte[] subject = new byte[64];
 
     MessageRemoval(
@@ -52,6 +47,11 @@ public final class MessageRemoval {
         listener = removalListener;
     }
 
+    /** Sets what is notified of each range whose removed messages are erased. */
+    public void onErased(RangeVisitor visitor) {
+        onErased = visitor;
+    }
+
     /** Makes sure that a live message can be removed, before that is logged. The store fails otherwise. */
     void prepare(Segment segment, long sequence) {
         locator.locateForChange(segment, sequence);
@@ -60,11 +60,14 @@ public final class MessageRemoval {
     /** Removes a live message. */
     void remove(Segment segment, long sequence, boolean erase) {
         locator.locateForChange(segment, sequence);
-        if (erase) {
-            erase(segment, sequence, locator.offset);
+        if (erase && segment == segments.newest() && locator.offset >= segment.written) {
+            writer.erase(locator.offset); // so that it never reaches the file
         }
         writer.deleted(sequence, sequence);
         leave(segment, sequence);
+        if (erase) {
+            eraseRemoved(sequence, sequence);
+        }
     }
 
     /** Handles a message that turned out to be unreadable: it is dropped without persisting a deletion. A replica keeps its entry, for the repair. */
@@ -116,36 +119,29 @@ public final class MessageRemoval {
         subjects.remove(locator.subject, locator.subjectOffset, locator.subjectLength, sequence);
     }
 
-    private void erase(Segment segment, long sequence, int offset) {
+    /** Erases what the files still hold of the removed messages in a range, {@code to} inclusive. */
+    public void eraseRemoved(long from, long to) {
+        erasures.add(Math.max(1, from), to);
+        onErased.range(from, to);
         context.progress().markErased();
-        if (segment == segments.newest() && offset >= segment.written) {
-            writer.erase(offset);
-        } else {
-            erasures.add(new Erasure(segment, sequence));
-        }
+        context.progress().markDirty();
+        context.log().eraseEntries();
     }
 
-    /** Repeats the erasure of a message deleted before the store's checkpoint, since it is unknown whether it was overwritten afterwards. */
-    void eraseAgain(long sequence) {
-        context.progress().markErased();
-        int number = segments.numberOf(sequence);
-        Segment segment = number == segments.size() ? null : segments.get(number);
-        if (segment != null && sequence >= segment.first && !segment.isLive(sequence)) {
-            erasures.add(new Erasure(segment, sequence));
-            context.progress().markDirty();
+    /** Returns and clears the erasures that are due at the next checkpoint. A lost or missing message is not removed, and may yet be read. */
+    SequenceSet takeErasures() {
+        SequenceSet taken = erasures;
+        erasures = new SequenceSet();
+        if (taken.count() > 0) {
+            context.damage().sequences().forEach(taken::remove);
+            context.missing().of(RepairPart.MESSAGES).forEach(taken::remove);
         }
-    }
-
-    /** Returns and clears the erasures that are due at the next checkpoint. */
-    List<Erasure> takeErasures() {
-        List<Erasure> taken = erasures;
-        erasures = new ArrayList<>();
         return taken;
     }
 
     /** Requeues erasures that could not be performed. */
-    void giveBack(List<Erasure> notDone) {
-        erasures.addAll(notDone);
+    void giveBack(SequenceSet notDone) {
+        notDone.forEach(erasures::add);
     }
 
     /** Notifies the listener that everything that {@code filter} matched between the two sequences was purged. */
@@ -210,25 +206,6 @@ public final class MessageRemoval {
         writer.deleted(sequence, sequence);
         if (sequence == totals.first()) {
             totals.findFirstAfter(sequence);
-        }
-    }
-
-    /** Overwrites records in their file. Called on the sync thread, with the positions that {@link #takeErasures} returned. */
-    static void overwrite(Disk disk, Path path, List<Integer> offsets) throws IOException {
-        RecordCodec codec = new RecordCodec();
-        try (DiskFile file = disk.openExisting(path)) {
-            for (int offset : offsets) {
-                byte[] header = new byte[RecordCodec.HEADER];
-                file.read(ByteBuffer.wrap(header), offset);
-                int length = RecordCodec.length(header, 0);
-                if (length < RecordCodec.HEADER || length > file.size() - offset) {
-                    continue; // damaged: where it ends is unknown
-                }
-                byte[] record = Arrays.copyOf(header, length);
-                codec.erase(record, 0);
-                file.write(ByteBuffer.wrap(record), offset);
-            }
-            file.force();
         }
     }
 }

@@ -182,13 +182,12 @@ public final class SegmentCapture {
 
     private void captureErasures(SegmentCheckpoint work) {
         work.takenErasures = removal.takeErasures();
-        for (MessageRemoval.Erasure erasure : work.takenErasures) {
-            Segment segment = erasure.segment();
-            SegmentIndex index = segments.all().contains(segment) ? segments.indexOf(segment) : null;
-            int entry = (int) (erasure.sequence() - segment.first);
-            int offset = index == null || entry >= index.entries ? SegmentIndex.NONE : index.offsets[entry];
-            if (offset != SegmentIndex.NONE) {
-                work.erasures.computeIfAbsent(segment, key -> new ArrayList<>()).add(offset);
+        for (Segment segment : segments.all()) {
+            long next = work.takenErasures.next(segment.first);
+            if (next != 0 && next <= segment.last && (segment.stored > segment.messages || segment.damaged)) {
+                segment.pinned = true;
+                reader.forget(segment); // some systems cannot replace an index file that is open
+                work.erasures.put(segment, new SegmentErasure(context, segment, work.takenErasures));
             }
         }
     }
@@ -235,6 +234,7 @@ public final class SegmentCapture {
             segment.listed = null;
         });
         work.unforced.keySet().forEach(segment -> segment.pinned = false);
+        work.erasures.keySet().forEach(segment -> segment.pinned = false);
         work.indexed.forEach(segments::indexWritten);
         work.erasures.keySet().forEach(reader::forget);
         work.compactions.forEach(this::install);
@@ -271,6 +271,7 @@ public final class SegmentCapture {
             segment.unforced = true;
         });
         work.compactions.forEach(compaction -> compaction.segment.pinned = false);
+        work.erasures.keySet().forEach(segment -> segment.pinned = false);
         removal.giveBack(work.takenErasures);
 
         copied = 0;

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
-import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,8 +22,8 @@ public final class SegmentCheckpoint {
     @Nullable
     NewFile deletionsCopy;
 
-    final Map<Segment, List<Integer>> erasures = new LinkedHashMap<>();
-    List<MessageRemoval.Erasure> takenErasures = List.of();
+    final Map<Segment, SegmentErasure> erasures = new LinkedHashMap<>();
+    SequenceSet takenErasures = new SequenceSet();
     final List<Compaction> compactions = new ArrayList<>();
 
     /** Syncs the segments that were written to, and writes index files; returns whether their directory needs a sync. */
@@ -44,10 +44,9 @@ public final class SegmentCheckpoint {
     }
 
     /** Overwrites erased messages and compacts segments, once the checkpoint is durable. */
-    public void rewrite(Disk disk, StreamFiles files) throws IOException {
-        for (Map.Entry<Segment, List<Integer>> erasure : erasures.entrySet()) {
-            Segment segment = erasure.getKey();
-            MessageRemoval.overwrite(disk, files.segment(segment.first, segment.generation), erasure.getValue());
+    public void rewrite() throws IOException {
+        for (SegmentErasure erasure : erasures.values()) {
+            erasure.run();
         }
         for (Compaction compaction : compactions) {
             compaction.run();

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The contents of a segment file, without the payloads: as read from its index file or found by a scan. Immutable by convention.
@@ -46,16 +47,12 @@ record SegmentContents(
                 first, generation, length, sequence, time, deletes, entries, offsets, locals, sizes, subjects, starts);
     }
 
-    /** The contents of a segment whose index is loaded. A subject that has no message left needs no name, and an erased one must have none. */
+    /** The contents of a segment whose index is loaded, {@linkplain #withLiveSubjects with its live subjects}. */
     static SegmentContents of(Segment segment, SegmentIndex index, SequenceRanges deletes) {
         SubjectNames names = index.names;
         int[] starts = new int[names.size() + 1];
         for (int i = 0; i < names.size(); i++) {
             starts[i + 1] = starts[i] + (index.hasLive(i, segment.deleted) ? names.length(i) : 0);
-        }
-        byte[] subjects = new byte[starts[names.size()]];
-        for (int i = 0; i < names.size(); i++) {
-            System.arraycopy(names.bytes(), names.offset(i), subjects, starts[i], starts[i + 1] - starts[i]);
         }
         return new SegmentContents(
                 segment.first,
@@ -68,8 +65,33 @@ record SegmentContents(
                 index.offsets,
                 index.locals,
                 index.sizes,
-                subjects,
+                gather(names.bytes(), names::offset, starts),
                 starts);
+    }
+
+    /** A subject that has no message left needs no name, and an erased one must have none. */
+    SegmentContents withLiveSubjects(Deletions deleted) {
+        boolean[] isLive = new boolean[subjectCount()];
+        for (int i = 0; i < entries; i++) {
+            if (offsets[i] >= 0 && !deleted.isSet(i)) {
+                isLive[locals[i]] = true;
+            }
+        }
+        int[] kept = new int[starts.length];
+        for (int i = 0; i < isLive.length; i++) {
+            kept[i + 1] = kept[i] + (isLive[i] ? starts[i + 1] - starts[i] : 0);
+        }
+        byte[] names = gather(subjects, i -> starts[i], kept);
+        return new SegmentContents(
+                first, generation, length, last, lastTime, deletes, entries, offsets, locals, sizes, names, kept);
+    }
+
+    private static byte[] gather(byte[] names, IntUnaryOperator offsetOf, int[] starts) {
+        byte[] gathered = new byte[starts[starts.length - 1]];
+        for (int i = 0; i + 1 < starts.length; i++) {
+            System.arraycopy(names, offsetOf.applyAsInt(i), gathered, starts[i], starts[i + 1] - starts[i]);
+        }
+        return gathered;
     }
 
     /** Whether a live message has no subject name, as happens if the index was written after the message was deleted. */

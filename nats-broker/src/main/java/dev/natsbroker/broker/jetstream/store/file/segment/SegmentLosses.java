@@ -68,7 +68,12 @@ final class SegmentLosses {
         damages = List.of();
         before = null;
         if (!torn.isEmpty()) {
-            MessageRemoval.overwrite(context.disk(), path, torn);
+            try (DiskFile file = context.disk().openExisting(path)) {
+                for (int offset : torn) {
+                    SegmentErasure.overwrite(file, offset, file.size());
+                }
+                file.force();
+            }
         }
     }
 

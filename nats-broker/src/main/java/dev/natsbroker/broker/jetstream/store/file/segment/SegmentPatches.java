@@ -109,12 +109,14 @@ public record SegmentPatches(StoreContext context, FileMessages messages) {
             disk.delete(path);
             try (DiskFile file = disk.open(path)) {
                 file.write(ByteBuffer.wrap(bytes), 0);
-            } catch (IOException e) {
-                disk.delete(path); // frees the space of the partial write
-                throw e;
             }
             SegmentContents found = collector.contents(generation, bytes.length);
             result = found.endingAt(last, Math.max(found.lastTime(), old == null ? 0 : old.lastTime));
+        }
+
+        /** Deletes the file of a patch that is not installed: it takes space, and no erasure would find it. Blocks on disk I/O. */
+        public void discard() throws IOException {
+            context.disk().delete(context.files().segment(first, generation));
         }
 
         /** Adds the live messages of the old generation, and carries over its lists of deletions, which also concern older segments. */
@@ -209,7 +211,7 @@ public record SegmentPatches(StoreContext context, FileMessages messages) {
             } else if (!segment.isLive(sequence)) {
                 messages.writer().deleted(sequence, sequence);
                 if (context.missing().erases()) {
-                    messages.removal().eraseAgain(sequence);
+                    messages.removal().eraseRemoved(sequence, sequence);
                 }
             }
         }

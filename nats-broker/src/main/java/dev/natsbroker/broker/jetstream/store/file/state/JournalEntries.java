@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
  *   APPEND           the record, as it is stored in the segment
  *   SKIP             last sequence u64 | time i64
  *   REMOVE           sequence u64 | erase u8
+ *                    or 0 u64 | 1 u8 | from u64 | to u64: erases what was removed in that range; up to 0.4.0 it has no effect
  *   PURGE            below u64 | last sequence u64, 0: unchanged | filter
  *   STREAM_UPDATE    meta
  *   CONSUMER_CREATE  id u32 | name length u16 | meta length u32 | name | meta | snapshot
@@ -39,6 +40,9 @@ public final class JournalEntries {
     public static final byte GROUP_END = 11;
     public static final byte MESSAGE_ID = 12;
     public static final byte NOTE = 13;
+
+    /** The length of a REMOVE that erases a range. */
+    public static final int ERASE_RANGE_BYTES = 25;
 
     private final CommandLog log;
     private final long asset;
@@ -80,6 +84,14 @@ public final class JournalEntries {
         Bytes.putLong(scratch, 0, sequence);
         scratch[8] = (byte) (erase ? 1 : 0);
         ofStream(REMOVE, scratch, 0, 9);
+    }
+
+    public void eraseRemoved(long from, long to) {
+        Bytes.putLong(scratch, 0, 0);
+        scratch[8] = 1;
+        Bytes.putLong(scratch, 9, from);
+        Bytes.putLong(scratch, 17, to);
+        ofStream(REMOVE, scratch, 0, ERASE_RANGE_BYTES);
     }
 
     public void purge(long below, long lastSequence, byte[] filter) {
