@@ -57,6 +57,15 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     void checkpointed(LogPosition mark);
 
+    /**
+     * Compacts this replica's log up to {@code index}, even if other members lack those entries, and leaves nothing of them in any of its files. The
+     * owner's files must durably hold everything up to there.
+     *
+     * @param index that of a position that this log or another replica's has reported
+     * @return fails if that is not possible at the moment: this replica does not have the committed entry yet, or its disk is full
+     */
+    CompletableFuture<Void> erase(long index);
+
     /** Sets whether this replica may lead; a leader that may not steps down. It votes in both cases. */
     void eligible(boolean isEligible);
 

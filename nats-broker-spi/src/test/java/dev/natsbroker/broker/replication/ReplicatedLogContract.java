@@ -3,6 +3,7 @@ package dev.natsbroker.broker.replication;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -188,6 +189,30 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
         group.reopen(late);
         group.awaitEverywhere("last");
         assertThat(late.neededCheckpoint).isLessThanOrEqualTo(mark.index());
+    }
+
+    @Test
+    void shouldEraseEntriesThatAMemberLacksAndKeepTheLaterOnes() {
+        found(3);
+        M late = group.member(2);
+        late.log.close();
+        LogPosition mark = group.commit("erased");
+        group.commit("kept");
+
+        for (M member : group.members.subList(0, 2)) {
+            group.await("the commit", () -> member.hasCommitted(mark.index()));
+            member.checkpoint = mark;
+            assertThat(member.log.erase(mark.index() + 1_000)).failsWithin(Await.LIMIT);
+            member.log.erase(mark.index()).join();
+            assertThat(member.log.status().stored().first()).isEqualTo(mark.index() + 1);
+        }
+
+        group.reopen(late);
+        group.await("the demand", () -> late.neededCheckpoint > 0);
+        late.checkpoint(mark);
+        group.commit("last");
+        group.reopen(group.member(0));
+        group.awaitEverywhere("kept", "last");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LogSegments implements AutoCloseable {
     static final String SPARE = ".spare";
     private static final int SPARES_MAX = 8;
+    private static final int COPY_BYTES = 1 << 20;
 
     private final Disk disk;
     private final Path directory;
@@ -75,11 +77,67 @@ final class LogSegments implements AutoCloseable {
     private void cutBefore(LogSegment segment) throws IOException {
         Map.Entry<Long, LogSegment> before = byFirst.lowerEntry(segment.first());
         if (before != null) {
-            try (DiskFile file = disk.openExisting(before.getValue().path())) {
-                file.truncate(before.getValue().bytes());
-                file.force();
-            }
+            cut(before.getValue());
         }
+    }
+
+    private void cut(LogSegment segment) throws IOException {
+        try (DiskFile file = disk.openExisting(segment.path())) {
+            file.truncate(segment.bytes());
+            file.force();
+        }
+    }
+
+    /** Truncates each file but the last to its entries: what follows them in a recycled file is from an earlier use. */
+    void cutRemains() throws IOException {
+        for (LogSegment segment : byFirst.headMap(byFirst.lastKey()).values()) {
+            cut(segment);
+        }
+    }
+
+    /**
+     * Makes a file begin after {@code index}, which is not in the last one, by copying the entries that follow it in its file. The original stays,
+     * and ends where the copy begins.
+     *
+     * @return false if there is no space
+     */
+    boolean splitAfter(long index) throws IOException {
+        LogSegment whole = requireNonNull(byFirst.floorEntry(index + 1)).getValue();
+        if (whole.first() > index) {
+            return true;
+        }
+        LogSegment rest = LogSegment.beginningAt(index + 1, directory);
+        Path unfinished = spareOf(rest);
+        try {
+            copy(whole, rest, unfinished);
+        } catch (DiskFullException e) {
+            disk.delete(unfinished);
+            return false;
+        }
+        disk.move(unfinished, rest.path());
+        disk.syncDirectory(directory);
+        byFirst.put(rest.first(), rest);
+        return true;
+    }
+
+    private void copy(LogSegment whole, LogSegment rest, Path path) throws IOException {
+        try (DiskFile file = disk.open(path)) {
+            while (rest.next() < whole.next()) {
+                int start = rest.bytes();
+                List<Entry> entries = whole.read(disk, rest.next(), whole.next() - 1, COPY_BYTES);
+                entries.forEach(rest::add);
+                ByteBuffer records = ByteBuffer.allocate(rest.bytes() - start);
+                entries.forEach(entry ->
+                        records.put(rest.headOf(entry)).put(entry.data().duplicate()));
+                file.write(records.flip(), start);
+            }
+            file.force();
+        }
+    }
+
+    /** A file of this name is deleted when the log is opened. */
+    private Path spareOf(LogSegment segment) {
+        return directory.resolve(segment.path().getFileName() + SPARE);
     }
 
     private void begin(LogSegment segment) throws IOException {
@@ -97,7 +155,14 @@ final class LogSegments implements AutoCloseable {
         if (holder == null) {
             throw new DamagedLogException("no file in " + directory + " has entry " + from);
         }
-        return holder.getValue().read(disk, from, to, bytesMax);
+        try {
+            return holder.getValue().read(disk, from, to, bytesMax);
+        } catch (IOException e) {
+            if (holder.equals(byFirst.floorEntry(from))) {
+                throw e;
+            }
+            return read(from, to, bytesMax); // the file was split meanwhile
+        }
     }
 
     long bytes() {
@@ -121,12 +186,12 @@ final class LogSegments implements AutoCloseable {
         return -1;
     }
 
-    /** Discards the files that begin at or before {@code index}. Some are recycled, because overwriting a file is cheapest. */
-    void forget(long index) throws IOException {
+    /** Discards the files that begin at or before {@code index}. If it {@code recycles}, some become spares: overwriting a file is cheapest. */
+    void forget(long index, boolean recycles) throws IOException {
         for (LogSegment segment : List.copyOf(byFirst.headMap(index, true).values())) {
             byFirst.remove(segment.first());
-            if (spares.size() < SPARES_MAX) {
-                Path spare = directory.resolve(segment.path().getFileName() + SPARE);
+            if (recycles && spares.size() < SPARES_MAX) {
+                Path spare = spareOf(segment);
                 disk.move(segment.path(), spare);
                 spares.add(spare);
             } else {

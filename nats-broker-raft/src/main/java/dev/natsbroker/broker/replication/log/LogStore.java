@@ -181,7 +181,7 @@ public final class LogStore implements AutoCloseable {
             write(note.with(base));
             logIndex.set(LogIndex.of(base));
             continueAfter(base.index());
-            segments.forget(base.index());
+            segments.forget(base.index(), true);
         });
     }
 
@@ -195,15 +195,40 @@ public final class LogStore implements AutoCloseable {
 
     /** Compacts the log: discards the files that end more than {@code tailBytes} before the committed entry {@code index}. */
     public void forget(long index, long tailBytes) throws IOException {
+        change(noteLock, () -> compact(segments.dispensable(index, tailBytes), true));
+    }
+
+    /**
+     * Compacts the log up to the committed entry {@code index}, and leaves nothing of those entries in any file. Appends wait only for the start of
+     * a new file.
+     *
+     * @return false if the disk has no space to copy the entries that share a file with them; the log remains usable
+     */
+    public boolean erase(long index) throws IOException {
         change(noteLock, () -> {
-            long last = segments.dispensable(index, tailBytes);
-            if (last > logIndex().base().index()) {
-                LogBase base = logIndex().baseAt(last);
-                write(note.with(base));
-                logIndex.updateAndGet(before -> before.after(base));
-                segments.forget(last);
+            segments.deleteSpares();
+            change(endLock, () -> {
+                while (durable < index) {
+                    sync();
+                }
+                segments.continueAt(durable + 1);
+            });
+            compact(segments.dispensable(index, 0), false); // first, because it makes space for the copy
+            segments.cutRemains();
+            if (index > logIndex().base().index() && segments.splitAfter(index)) {
+                compact(index, false);
             }
         });
+        return logIndex().base().index() >= index;
+    }
+
+    private void compact(long last, boolean recycles) throws IOException {
+        if (last > logIndex().base().index()) {
+            LogBase base = logIndex().baseAt(last);
+            write(note.with(base));
+            logIndex.updateAndGet(before -> before.after(base));
+            segments.forget(last, recycles);
+        }
     }
 
     private void write(MemberFile changed) throws IOException {

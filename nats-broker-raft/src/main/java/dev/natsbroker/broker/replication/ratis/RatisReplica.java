@@ -115,6 +115,34 @@ final class RatisReplica implements ReplicatedLog {
     }
 
     @Override
+    public CompletableFuture<Void> erase(long index) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        group.background.execute(() -> erase(index, done));
+        if (isClosed.get()) {
+            done.completeExceptionally(new IllegalStateException(group.line("is closed")));
+        }
+        return done;
+    }
+
+    private void erase(long index, CompletableFuture<Void> done) {
+        RaftNode node = supervisor.node();
+        if (node == null || index > group.events.committedIn(node.store())) {
+            done.completeExceptionally(new IllegalStateException(group.line("does not have entry " + index + " yet")));
+            return;
+        }
+        try {
+            if (node.store().erase(index)) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(new IOException(group.line("has no space to rewrite its log")));
+            }
+        } catch (IOException | RuntimeException e) {
+            node.tasks.fail(e);
+            done.completeExceptionally(e);
+        }
+    }
+
+    @Override
     public void eligible(boolean isEligible) {
         group.isEligible = isEligible;
         RaftNode node = supervisor.node();

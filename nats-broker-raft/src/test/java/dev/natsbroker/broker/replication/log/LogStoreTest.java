@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -121,20 +124,24 @@ class LogStoreTest {
         LogIndex log = store.logIndex();
         long any = random.nextLong(log.base().index(), log.last().index() + 1);
         long term = Math.max(log.last().term(), store.vote().term());
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(14)) {
             case 0, 1 -> store.vote(new Vote(term + 1, "somebody"));
             case 2, 3 -> store.truncate(any + 1);
             case 4 -> store.forget(any, 2000);
             case 5 -> store.restartAfter(new LogBase(new LogPosition(term + 1, any + 3), null));
             case 6 -> store.settle(true);
+            case 7, 8 -> store.erase(any);
             default -> append(store, term, 1 + random.nextInt(5));
         }
     }
 
     private static void assertBetween(LogIndex before, LogIndex after, LogStore recovered) throws IOException {
         LogIndex found = recovered.logIndex();
-        LogIndex ofBase = found.base().equals(before.base()) ? before : after;
-        assertThat(found.base()).isEqualTo(ofBase.base());
+        LogIndex ofBase = found.base().equals(after.base()) && !found.base().equals(before.base()) ? after : before;
+        // An erasure moves the base in two steps.
+        assertThat(found.base().index())
+                .isBetween(before.base().index(), after.base().index());
+        assertThat(found.base()).isEqualTo(ofBase.baseAt(found.base().index()));
         for (long index = found.base().index() + 1; index <= found.last().index(); index++) {
             LogPosition mark = found.markAt(index);
             assertThat(ofBase.contains(mark) || after.contains(mark)).isTrue();
@@ -202,6 +209,71 @@ class LogStoreTest {
         assertThatThrownBy(store::sync).isInstanceOf(IOException.class);
 
         assertThat(directory().open(store.durable()).durable()).isZero();
+    }
+
+    @Test
+    void shouldLeaveNothingOfErasedEntriesInItsFilesOrSpares() throws IOException {
+        for (int last = 20; last <= 40; last++) {
+            disk = new SimulatedDisk(last);
+            LogStore store = create();
+            append(store, 1, 20);
+            store.forget(19, 0);
+            append(store, 1, 21); // into recycled files
+
+            assertThat(store.erase(last)).isTrue();
+            append(store, 1, 1);
+
+            for (long index = 1; index <= 41; index++) {
+                if (index > last) {
+                    assertThat(store.read(index, index, 1)).containsExactly(entry(1, index));
+                } else if (index % 7 != 0) {
+                    assertThat(filesWith(index)).as("%d up to %d", index, last).isEmpty();
+                }
+            }
+            assertThat(open().read(last + 1, 41, 1)).containsExactly(entry(1, last + 1));
+        }
+    }
+
+    @Test
+    void shouldEraseWhatIsLeftBehindTheEndOfARecycledFile() throws IOException {
+        LogStore store = create();
+        byte[] large = (".".repeat(20_000) + "secret").getBytes(StandardCharsets.US_ASCII);
+        store.append(new Entry(1, 0, 0, ByteBuffer.wrap(large)));
+        append(store, 1, 1);
+        store.forget(0, 0);
+        append(store, 1, 8);
+        assertThat(Search.filesWith("secret", disk)).singleElement().asString().endsWith(".log");
+
+        store.erase(0);
+
+        assertThat(Search.filesWith("secret", disk)).isEmpty();
+        assertThat(open().durable()).isEqualTo(9);
+    }
+
+    private List<Path> filesWith(long index) {
+        byte[] data = entry(1, index).data().array();
+        return Search.filesWith(
+                new String(data, data.length - 16, 16, StandardCharsets.ISO_8859_1),
+                over(disk),
+                disk.files(any -> true));
+    }
+
+    @Test
+    void shouldGoOnIfThereIsNoSpaceToErase() throws IOException {
+        LogStore store = create();
+        store.append(entry(1, 0));
+        store.append(entry(1, 1));
+        store.append(new Entry(1, 2, 0, ByteBuffer.allocate(200_000)));
+        append(store, 1, 0);
+        disk.capacity(disk.usedBytes());
+
+        assertThat(store.erase(1)).isFalse();
+        disk.capacity(Long.MAX_VALUE);
+        append(store, 1, 1);
+
+        assertThat(store.erase(1)).isTrue();
+        assertThat(filesWith(1)).isEmpty();
+        assertThat(open().durable()).isEqualTo(3);
     }
 
     @Test

@@ -31,6 +31,9 @@ final class BlockLog implements SharedLog, LogWindow {
 
         /** A store has failed. Called on any thread, perhaps in the middle of a change. */
         void failed(Throwable cause);
+
+        /** See {@link BlockLog#eraseEntries}. Called on any thread while a store is opened. */
+        void erased();
     }
 
     private static final int BUFFER_BYTES = 4 << 10;
@@ -283,6 +286,11 @@ final class BlockLog implements SharedLog, LogWindow {
     public void assetFailed(Throwable cause) {
         abandon();
         listener.failed(cause);
+    }
+
+    @Override
+    public void eraseEntries() {
+        listener.erased();
     }
 
     @Override

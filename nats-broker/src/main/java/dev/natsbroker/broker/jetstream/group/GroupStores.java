@@ -316,6 +316,7 @@ final class GroupStores implements BlockLog.Listener {
         if (member != null) {
             member.copy.close(isDeleted);
             dropped.add(new Dropped(member.store, isFormerCopy));
+            replica.eraseLog(); // the stream may live on elsewhere, and this log would not learn of its erasures
             replica.requestCheckpoint();
         }
     }
@@ -459,6 +460,11 @@ final class GroupStores implements BlockLog.Listener {
                 }
             });
         }
+    }
+
+    @Override
+    public void erased() {
+        replica.eraseLog();
     }
 
     @Override

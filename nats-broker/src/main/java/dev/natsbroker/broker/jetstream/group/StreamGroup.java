@@ -176,6 +176,9 @@ public final class StreamGroup implements ReplicaState {
 
     @Override
     public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs) {
+        if (manifest.erasedUpTo() == null) {
+            replica.eraseLog(); // an older release has left erased messages in it
+        }
         return context.read(lane, () -> GroupNote.of(manifest)).thenCompose(note -> {
             GroupStores loading =
                     new GroupStores(context, hosting, lane, replica, host, directory, note, times, arriving::contains);
@@ -204,7 +207,9 @@ public final class StreamGroup implements ReplicaState {
             dropped.removeAll(note.latest().keySet());
             host.formerCopies().preserve(imports.folders().data(), dropped);
         }
-        return new Manifest(other.mark(), other.folders(), Codec.encode(note));
+        // The part of the log that is skipped may have erased messages.
+        return new Manifest(
+                other.mark(), other.folders(), Codec.encode(note), other.mark().index());
     }
 
     @Override
@@ -216,6 +221,15 @@ public final class StreamGroup implements ReplicaState {
     /** {@inheritDoc} A replica that is catching up acknowledges entries of streams that it cannot serve yet, so it does not count here. */
     @Override
     public boolean mayForget(long index) {
+        return countComplete(index) > host.servers().size() / 2;
+    }
+
+    @Override
+    public boolean isAppliedEverywhere(long index) {
+        return countComplete(index) == host.servers().size();
+    }
+
+    private int countComplete(long index) {
         int complete = 0;
         for (String server : host.servers()) {
             long completeAt = server.equals(context.self())
@@ -223,7 +237,7 @@ public final class StreamGroup implements ReplicaState {
                     : context.livePeers().progressOf(server, replica.group()).completeAt();
             complete += completeAt >= index ? 1 : 0;
         }
-        return complete > host.servers().size() / 2;
+        return complete;
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +20,15 @@ import org.jspecify.annotations.Nullable;
 final class Checkpoints {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
+    /** The erasures of this time share a checkpoint. */
+    private static final Duration ERASURE_INTERVAL = Duration.ofSeconds(10);
+
     private static final int UNRELEASED_MAX = 4;
 
     private final ReplicaScope replica;
     private final ReplicaContext context;
     private final AtomicLong bytesSince = new AtomicLong();
+    private final AtomicBoolean hasErased = new AtomicBoolean();
     private volatile Manifest last = Manifest.EMPTY;
     private volatile @Nullable Instant writtenAt;
     private volatile long writeNanos;
@@ -33,12 +38,14 @@ final class Checkpoints {
     private @Nullable Manifest released;
 
     private long begunAt;
+    private long erasureBegunAt;
     private boolean isRequested;
     private boolean isRunning;
 
     Checkpoints(ReplicaScope replica) {
         this.replica = replica;
         this.context = replica.context();
+        this.erasureBegunAt = context.clusterClock().nanoTime() - ERASURE_INTERVAL.toNanos();
     }
 
     /** Records that the state was loaded from this checkpoint. */
@@ -91,6 +98,11 @@ final class Checkpoints {
         isRequested = true;
     }
 
+    /** Has a checkpoint follow soon, and mark the log before it as erased. Thread-safe. */
+    void erased() {
+        hasErased.set(true);
+    }
+
     boolean isRunning() {
         return isRunning;
     }
@@ -98,6 +110,7 @@ final class Checkpoints {
     boolean isDue() {
         return !isRunning
                 && (isRequested
+                        || hasErased.get() && context.clusterClock().hasPassed(ERASURE_INTERVAL, erasureBegunAt)
                         || bytesSince.get() >= context.checkpointBytes()
                         || bytesSince.get() > 0 && context.clusterClock().hasPassed(INTERVAL, begunAt));
     }
@@ -107,8 +120,10 @@ final class Checkpoints {
         isRunning = true;
         isRequested = false;
         startAt(last);
+        boolean erases = hasErased.getAndSet(false);
+        erasureBegunAt = erases ? begunAt : erasureBegunAt;
         return committed
-                .thenCompose(mark -> replica.read(() -> write(capture, mark)))
+                .thenCompose(mark -> replica.read(() -> write(capture, mark, erases)))
                 .thenAccept(written -> {
                     last = written;
                     if (unreleased.size() == UNRELEASED_MAX) {
@@ -119,12 +134,18 @@ final class Checkpoints {
                     writeNanos = context.clusterClock().nanoTime() - begunAt;
                     capture.done().run();
                 })
-                .whenComplete((done, failure) -> isRunning = false);
+                .whenComplete((done, failure) -> {
+                    isRunning = false;
+                    if (failure != null && erases) {
+                        erased();
+                    }
+                });
     }
 
-    private Manifest write(ReplicaState.Capture capture, LogPosition mark) throws IOException {
+    private Manifest write(ReplicaState.Capture capture, LogPosition mark, boolean erases) throws IOException {
         capture.write().run();
-        Manifest manifest = new Manifest(mark, capture.folders(), capture.note().get());
+        Manifest manifest =
+                new Manifest(mark, capture.folders(), capture.note().get(), erases ? mark.index() : last.lastErased());
         replica.files().write(manifest);
         return manifest;
     }

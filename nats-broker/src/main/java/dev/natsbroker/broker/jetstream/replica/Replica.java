@@ -52,6 +52,7 @@ public final class Replica {
     private final ReplicaState state;
     private final ReplicaFiles files;
     private final Checkpoints checkpoints;
+    private final LogErasure erasure;
     private final CopyLeftovers leftovers;
     private final CheckpointFetch fetch;
     private final ReplicaProblems problems;
@@ -88,6 +89,7 @@ public final class Replica {
         this.files = new ReplicaFiles(context.disk(), directory);
         ReplicaScope scope = new ReplicaScope(context, lane, group, files);
         this.checkpoints = new Checkpoints(scope);
+        this.erasure = new LogErasure(scope, state);
         this.leftovers = new CopyLeftovers(files);
         this.fetch = new CheckpointFetch(scope, state);
         this.problems = new ReplicaProblems(context.log(), group);
@@ -163,6 +165,11 @@ public final class Replica {
         checkpoints.request();
     }
 
+    /** Has the entries that were applied or proposed so far deleted from the log's files, because they may hold erased messages. Thread-safe. */
+    public void eraseLog() {
+        checkpoints.erased();
+    }
+
     /** Counts bytes that were added to the files outside the log, and are not durable until the next checkpoint. */
     public void grown(long bytes) {
         checkpoints.grown(bytes);
@@ -178,6 +185,9 @@ public final class Replica {
         if (!closed.isDone()) {
             context.clusterClock().after(TICK, lane, this::tick);
             step();
+            if (isSound() && !isClosing) {
+                erasure.review(log(), checkpoints.last());
+            }
         }
     }
 

@@ -52,6 +52,11 @@ public interface ReplicaState {
         return true;
     }
 
+    /** Whether all replicas are known to have applied the log up to {@code index}, so that none would miss those entries. */
+    default boolean isAppliedEverywhere(long index) {
+        return false;
+    }
+
     /** Applies committed blocks. */
     CompletableFuture<Void> apply(List<ByteBuffer> blocks);
 

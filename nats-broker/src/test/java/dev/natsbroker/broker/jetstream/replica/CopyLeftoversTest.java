@@ -23,7 +23,7 @@ class CopyLeftoversTest {
     private void checkpoint(String folder, long index) throws IOException {
         Folders.make(disk, root.resolve(folder).resolve("1"));
         new RecordFile<>(disk, root.resolve(folder).resolve("manifest"), Manifest.class)
-                .write(new Manifest(new LogPosition(1, index), List.of("1"), new byte[0]));
+                .write(new Manifest(new LogPosition(1, index), List.of("1"), new byte[0], null));
     }
 
     private void assertThatItOpensAt(long index) throws IOException {

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +38,10 @@ final class AdversarialGroup {
     /** What a server's disk has of the log: the entries after {@code forgotten} up to {@code last}. */
     private static final class Stored {
         private long forgotten = -1;
+
+        /** Forgotten entries stay in the files up to here, as they do in a tail and in spares. */
+        private long erased = -1;
+
         private long last = -1;
     }
 
@@ -65,6 +70,14 @@ final class AdversarialGroup {
         member.admitted = initialMembers;
         members.put(server.name, member);
         return member;
+    }
+
+    /** Whether the files of a server's log may hold this text. */
+    boolean holds(String server, String text) {
+        Stored stored = disks.getOrDefault(server, new Stored());
+        return committed.subList((int) stored.erased + 1, (int) stored.last + 1).stream()
+                .anyMatch(entry ->
+                        entry.block != null && new String(entry.block, StandardCharsets.ISO_8859_1).contains(text));
     }
 
     void wipe(String server) {
@@ -295,6 +308,16 @@ final class AdversarialGroup {
                 stored.forgotten = Math.max(stored.forgotten, mark.index());
                 stored.last = Math.max(stored.last, mark.index());
             }
+        }
+
+        @Override
+        public CompletableFuture<Void> erase(long index) {
+            if (!server.isAlive() || index > stored.last) {
+                return CompletableFuture.failedFuture(new IOException("Entry " + index + " is not here yet"));
+            }
+            stored.forgotten = Math.max(stored.forgotten, index);
+            stored.erased = Math.max(stored.erased, index);
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override

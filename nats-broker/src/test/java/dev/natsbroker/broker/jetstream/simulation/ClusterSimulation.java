@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.replication.Consensus;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** One history of three to five servers: a client works while faults happen, then everything heals and each replica is checked. */
@@ -227,6 +230,15 @@ final class ClusterSimulation {
             world.runFor(Duration.ofMillis(world.random.nextInt(150)));
             crash(world.any(world.servers.values()));
         }
+    }
+
+    /** The files and logs of a server that hold this text. */
+    List<String> placesOf(String text, String server) {
+        Stream<String> files =
+                Search.filesWith(text, world.servers.get(server).disk).stream().map(Path::toString);
+        Stream<String> logs =
+                groups.keySet().stream().filter(name -> groups.get(name).holds(server, text));
+        return Stream.concat(files, logs).toList();
     }
 
     /** Deposes all leaders. */

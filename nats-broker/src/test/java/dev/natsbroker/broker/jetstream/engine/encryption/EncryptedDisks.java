@@ -27,8 +27,12 @@ public final class EncryptedDisks {
 
     /** Reads the files of a store that was started with {@link #OPTIONS}. */
     public static Disk ofStore(Disk disk, Path root) throws IOException {
+        return ofStore(disk, root, OPTIONS.key());
+    }
+
+    public static Disk ofStore(Disk disk, Path root, String key) throws IOException {
         ServerLog log = logTo(new ArrayList<>());
-        StoreKeys keys = Objects.requireNonNull(new StoreKeyFile(disk, root, log).read(OPTIONS.key()));
+        StoreKeys keys = Objects.requireNonNull(new StoreKeyFile(disk, root, log).read(key));
         return new EncryptedDisk(disk, keys.current(), log);
     }
 
