@@ -79,9 +79,10 @@ final class SimulatedClient {
         OutboundMessage request = request(subject, headers, body, answers);
         // Only the client's own server knows its permissions.
         SimulatedServer own = FaultyServers.senderOf("", body) == null ? null : world.any(reached);
+        MessageSource source = sourceOf(subject, reached);
         for (SimulatedServer server : reached) {
             request.view().origin(server == own ? FaultyServers.senderOf(server.account.name(), body) : null);
-            server.publish(request);
+            server.publish(request, source);
         }
     }
 
@@ -93,7 +94,7 @@ final class SimulatedClient {
     /** Sends bytes to all servers. */
     void send(String subject, byte[] payload, Consumer<Heard> answers) {
         OutboundMessage message = request(subject, List.of(), "", answers).body(new byte[0], payload);
-        world.servers.values().stream().filter(SimulatedServer::isAlive).forEach(server -> server.publish(message));
+        publishToAll(subject, message);
     }
 
     /** Sends a direct get to one server. */
@@ -124,14 +125,24 @@ final class SimulatedClient {
         return inbox;
     }
 
-    /** Publishes to all servers as over routes, with a reply subject of the caller's choice. */
+    /** Publishes to all servers, with a reply subject of the caller's choice. */
     void publish(String subject, String inbox, String body) {
         OutboundMessage message = request(subject, inbox, List.of(), body);
+        publishToAll(subject, message);
+    }
+
+    private void publishToAll(String subject, OutboundMessage message) {
         List<SimulatedServer> alive =
                 world.servers.values().stream().filter(SimulatedServer::isAlive).toList();
+        MessageSource source = sourceOf(subject, alive);
+        alive.forEach(server -> server.publish(message, source));
+    }
+
+    /** While a stream changes its leader, the copies of a publish have the same marks, as if they came over routes. */
+    private static MessageSource sourceOf(String subject, List<SimulatedServer> reached) {
         QueueNames marks = new QueueNames();
-        alive.forEach(server -> server.addMarksFor(subject, marks));
-        alive.forEach(server -> server.publish(message, MessageSource.ofServer(ConnectionKind.ROUTE, null, marks)));
+        reached.forEach(server -> server.addMarksFor(subject, marks));
+        return marks.count() == 0 ? MessageSource.SYSTEM : MessageSource.ofServer(ConnectionKind.ROUTE, null, marks);
     }
 
     private static OutboundMessage request(String subject, String inbox, List<String> headers, String body) {

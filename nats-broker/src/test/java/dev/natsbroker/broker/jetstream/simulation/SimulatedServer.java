@@ -33,6 +33,7 @@ import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.Takeover;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
@@ -71,6 +72,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** One life of a server over a simulated disk: the engine, its API and its part in the cluster. It ends when the disk's image is taken. */
 final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
@@ -217,7 +219,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             if (!isReceiving) {
                 world.servers.values().stream()
                         .filter(other -> other != this && world.connects(this, other))
-                        .forEach(other -> other.receiveSoon(copyOf(message)));
+                        .forEach(other -> other.receiveSoon(copyOf(message), batch.marks()));
             }
             return true;
         };
@@ -226,7 +228,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     }
 
     /** In order, as over a route. */
-    private void receiveSoon(OutboundMessage message) {
+    private void receiveSoon(OutboundMessage message, @Nullable SuccessorMarks marks) {
         lastArrival = Math.max(lastArrival, world.soon(5));
         world.at(lastArrival, () -> {
             if (isAlive()) {
@@ -235,7 +237,11 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 if (source.find()) {
                     route(source.group()); // a push consumer waits for interest in its very subject
                 }
-                publish(message);
+                QueueNames names = new QueueNames();
+                if (marks != null) {
+                    marks.addTo(names);
+                }
+                publish(message, MessageSource.ofServer(ConnectionKind.ROUTE, null, names));
             }
         });
     }
