@@ -119,6 +119,7 @@ public final class CalloutAuthenticator implements Authenticator {
         if (!isKnown(account)) {
             throw new InvalidTokenException("there is no account " + account);
         }
+        TokenUsers.requireAllowed(user.nats(), credentials);
         PermissionOptions permissions = TokenPermissions.read(user.nats());
         long end = TokenLimits.end(
                 user.expires(),

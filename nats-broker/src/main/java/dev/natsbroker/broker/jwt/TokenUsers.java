@@ -58,7 +58,8 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         return account;
     }
 
-    private static void requireAllowed(JsonNode claims, Credentials credentials) {
+    /** Fails unless the claims allow the peer's type of connection and its address. */
+    static void requireAllowed(JsonNode claims, Credentials credentials) {
         List<String> types = TokenPermissions.texts(claims.path("allowed_connection_types"));
         if (!types.isEmpty()
                 && types.stream()

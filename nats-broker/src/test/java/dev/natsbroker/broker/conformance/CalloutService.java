@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An auth callout on a thread of its own, logged in as {@code auth}. It keeps the requests that it gets. */
+/** An auth callout on a thread of its own, logged in as {@code auth} or by a JWT. It keeps the requests that it gets. */
 final class CalloutService implements AutoCloseable {
     static final NKey ISSUER = Tokens.key(NKey.Type.ACCOUNT);
 
@@ -24,8 +24,13 @@ final class CalloutService implements AutoCloseable {
      *
      * @param claims such as {@code aud}, {@code name} and {@code exp}
      * @param nats the claims of NATS
+     * @param signer signs the user
      */
-    record Grant(String claims, String nats) {}
+    record Grant(String claims, String nats, NKey signer) {
+        Grant(String claims, String nats) {
+            this(claims, nats, ISSUER);
+        }
+    }
 
     private final LoginPeer connection;
     private final Thread thread = new Thread(this::serve, "auth-callout");
@@ -35,9 +40,14 @@ final class CalloutService implements AutoCloseable {
     /** @param decision gets the NATS claims of a request; null rejects */
     CalloutService(TestServer server, boolean withTls, Function<JsonNode, @Nullable Grant> decision)
             throws IOException {
+        this(server, new RestrictedPeer.Login("auth", null, null, withTls), decision);
+    }
+
+    CalloutService(TestServer server, RestrictedPeer.Login login, Function<JsonNode, @Nullable Grant> decision)
+            throws IOException {
         this.decision = decision;
-        this.connection = LoginPeer.open(server, Port.CLIENT, withTls);
-        connection.connect(",'user':'auth','pass':'auth'");
+        this.connection = LoginPeer.open(server, Port.CLIENT, login.hasCertificate());
+        connection.connect(login.jwt() == null ? ",'user':'auth','pass':'auth'" : ",'jwt':'" + login.jwt() + "'");
         connection.send("SUB $SYS.REQ.USER.AUTH 1\r\nPING\r\n");
         assertThat(connection.readUntil("PONG"::equals)).isEqualTo("PONG");
         thread.start();
@@ -75,7 +85,7 @@ final class CalloutService implements AutoCloseable {
         Grant grant = decision.apply(request);
         String outcome = grant == null
                 ? "'error':'no'"
-                : "'jwt':'" + Tokens.sign(ISSUER, user, "user", grant.claims(), grant.nats()) + "'";
+                : "'jwt':'" + Tokens.sign(grant.signer(), user, "user", grant.claims(), grant.nats()) + "'";
         String answer = Tokens.sign(
                 ISSUER,
                 user,

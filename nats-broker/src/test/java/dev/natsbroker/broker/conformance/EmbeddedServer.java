@@ -73,6 +73,11 @@ final class EmbeddedServer implements TestServer {
     }
 
     @Override
+    public int mqttPort() {
+        return broker.mqttPort();
+    }
+
+    @Override
     public int webSocketPort() {
         return Objects.requireNonNull(broker.webSocketUri()).getPort();
     }

@@ -1,17 +1,10 @@
 package dev.natsbroker.broker.conformance;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.conformance.LoginModel.Port;
 import dev.natsbroker.broker.conformance.LoginModel.Shown;
-import dev.natsbroker.broker.runtime.Await;
-import dev.natsbroker.broker.transport.TlsFiles;
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -31,16 +24,12 @@ final class LoginPeer implements AutoCloseable {
     private static final Pattern ACCOUNT = Pattern.compile("\"(?:remote_)?account\":\"([^\"]+)\"");
 
     private final Port port;
-    private Socket socket;
+    private final LoginSocket socket;
     private JsonNode info = MissingNode.getInstance();
-    /** What is left of the WebSocket frame that is being read. */
-    private int leftOfFrame;
 
     private LoginPeer(Port port, int number) throws IOException {
         this.port = port;
-        this.socket = new Socket(InetAddress.getLoopbackAddress(), number);
-        socket.setSoTimeout(Await.LIMIT_MILLIS);
-        socket.setTcpNoDelay(true);
+        this.socket = new LoginSocket(number);
     }
 
     /** Connects and reads INFO; with TLS it shows the certificate {@code client}. */
@@ -49,32 +38,13 @@ final class LoginPeer implements AutoCloseable {
                 port,
                 port.isWebSocket() ? server.webSocketPort() : port.isLeaf() ? server.leafNodePort() : server.port());
         if (port.isWebSocket()) {
-            peer.startTlsIf(withTls);
-            peer.upgrade();
+            peer.socket.startTlsIf(withTls);
+            peer.socket.upgrade(port.isLeaf() ? "/leafnode" : "/");
         }
         peer.info = new JsonMapper()
                 .readTree(Objects.requireNonNull(peer.readLine()).substring("INFO ".length()));
-        peer.startTlsIf(withTls && !port.isWebSocket());
+        peer.socket.startTlsIf(withTls && !port.isWebSocket());
         return peer;
-    }
-
-    private void startTlsIf(boolean isWanted) throws IOException {
-        if (isWanted) {
-            socket = TlsFiles.client("client")
-                    .getSocketFactory()
-                    .createSocket(socket, "localhost", socket.getPort(), true);
-        }
-    }
-
-    private void upgrade() throws IOException {
-        String request =
-                WebSocketClient.upgrade(socket.getPort()).replace("GET /", port.isLeaf() ? "GET /leafnode" : "GET /");
-        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-        StringBuilder answer = new StringBuilder();
-        while (answer.indexOf("\r\n\r\n") < 0) {
-            answer.append((char) new DataInputStream(socket.getInputStream()).readUnsignedByte());
-        }
-        assertThat(answer).startsWith("HTTP/1.1 101");
     }
 
     /** The account that the peer is admitted to; null if it is rejected. */
@@ -152,41 +122,19 @@ final class LoginPeer implements AutoCloseable {
     }
 
     void send(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        try {
-            socket.getOutputStream()
-                    .write(
-                            port.isWebSocket()
-                                    ? WebSocketClient.frame(WebSocketClient.FINAL | WebSocketClient.BINARY, bytes)
-                                    : bytes);
-        } catch (IOException closed) {
-            // the next read tells
-        }
+        socket.send(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private @Nullable String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         try {
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            for (int next = readByte(in); next != '\n'; next = readByte(in)) {
+            for (int next = socket.readByte(); next != '\n'; next = socket.readByte()) {
                 line.append((char) next);
             }
         } catch (EOFException | SocketException | SSLException closed) {
             return null;
         }
         return line.toString().strip();
-    }
-
-    private int readByte(DataInputStream in) throws IOException {
-        while (port.isWebSocket() && leftOfFrame == 0) {
-            if ((in.readUnsignedByte() & 0xf) == WebSocketClient.CLOSE) {
-                throw new EOFException();
-            }
-            int length = in.readUnsignedByte();
-            leftOfFrame = length == 127 ? (int) in.readLong() : length == 126 ? in.readUnsignedShort() : length;
-        }
-        leftOfFrame--;
-        return in.readUnsignedByte();
     }
 
     @Override

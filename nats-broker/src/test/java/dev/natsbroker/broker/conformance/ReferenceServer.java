@@ -176,6 +176,7 @@ public final class ReferenceServer implements TestServer {
         return ask("/varz").path("slow_consumers").asLong();
     }
 
+    @Override
     public int mqttPort() {
         return ask("/varz").path("mqtt").path("port").asInt();
     }

@@ -26,6 +26,9 @@ interface TestServer extends AutoCloseable {
     /** The port for WebSocket clients, which the configuration must open. */
     int webSocketPort();
 
+    /** The port for MQTT, if the configuration has one. */
+    int mqttPort();
+
     /** The port for other servers of the cluster, which the configuration must open. */
     int clusterPort();
 
