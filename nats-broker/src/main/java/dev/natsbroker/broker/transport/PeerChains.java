@@ -67,7 +67,7 @@ final class PeerChains {
         return accepted;
     }
 
-    private static TrustManagerFactory systemTrust() {
+    static TrustManagerFactory systemTrust() {
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init((KeyStore) null);

@@ -5,12 +5,13 @@ import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the peer's certificates after a TLS handshake, which may have resumed a session. Immutable. */
 final class PeerCheck {
+    private static final String NOT_PINNED = "certificate not pinned";
+
     private final TlsOptions options;
     private final BrokerClock clock;
 
@@ -27,21 +28,10 @@ final class PeerCheck {
     @Nullable
     String problemOf(List<X509Certificate> peer) {
         if (!PinnedKeys.of(options).allows(peer)) {
-            return "certificate not pinned";
+            return peer.isEmpty() ? NOT_PINNED : CertificateProblems.naming(peer.get(0), NOT_PINNED);
         }
         TlsKeyMaterial material = options.keyMaterial();
         boolean trustIsOurs = material == null || material.trust() == null;
-        return trustIsOurs && !options.insecure() ? expiry(peer, clock.now()) : null;
-    }
-
-    private static @Nullable String expiry(List<X509Certificate> peer, Instant now) {
-        for (X509Certificate certificate : peer) {
-            Instant end = certificate.getNotAfter().toInstant();
-            if (end.isBefore(now)) {
-                return "tls: failed to verify certificate: x509: certificate has expired: current time " + now
-                        + " is after " + end;
-            }
-        }
-        return null;
+        return trustIsOurs && !options.insecure() ? CertificateProblems.ofExpiry(peer, clock.now()) : null;
     }
 }

@@ -16,19 +16,16 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Creates Netty's TLS contexts from the options. Each method throws {@link TlsSetupException} if the provider rejects them. */
 final class TlsContexts {
-    /**
-     * The session resumption timeout in seconds if client certificates are required; the shortest possible value. The JDK does not recheck the
-     * certificate of a resumed session, and a client with a renewed certificate should present the new one. TLS 1.2 tickets outlive this
-     * timeout, so {@link PeerCheck} rejects expired certificates.
-     */
-    private static final long VERIFIED_SESSION_SECONDS = 1;
-
     private TlsContexts() {}
 
     /**
@@ -51,45 +48,64 @@ final class TlsContexts {
         return context;
     }
 
-    /** @param verify whether clients must present a certificate */
-    static SslContext jdkServer(TlsOptions options, TlsCredentials credentials, boolean verify) {
+    /** A server context of the JDK, which does not request client certificates. */
+    static SslContext jdkServer(TlsOptions options, TlsCredentials credentials) {
+        return buildServer(jdkServerBuilder(options, credentials).trustManager(noAuthorities()), options, credentials);
+    }
+
+    /** Creates server contexts that require client certificates. They share no sessions. */
+    static Supplier<SslContext> verifyingServers(TlsOptions options, TlsCredentials credentials) {
+        Consumer<SslContextBuilder> trust = trustOf(options, credentials);
+        return () -> {
+            SslContextBuilder builder = jdkServerBuilder(options, credentials).clientAuth(ClientAuth.REQUIRE);
+            trust.accept(builder);
+            return buildServer(builder, options, credentials);
+        };
+    }
+
+    private static SslContextBuilder jdkServerBuilder(TlsOptions options, TlsCredentials credentials) {
         TlsKeyMaterial material = options.keyMaterial();
         SslContextBuilder builder = material != null
                 ? SslContextBuilder.forServer(material.keys())
                 : SslContextBuilder.forServer(new TlsKeyManager(credentials.pairs()));
-        if (verify) {
-            trust(options, credentials, builder);
-            builder.clientAuth(ClientAuth.REQUIRE).sessionTimeout(VERIFIED_SESSION_SECONDS);
-        } else {
-            builder.trustManager(noAuthorities());
-        }
-        builder.sslProvider(SslProvider.JDK);
+        return builder.sslProvider(SslProvider.JDK);
+    }
+
+    private static SslContext buildServer(SslContextBuilder builder, TlsOptions options, TlsCredentials credentials) {
         return Stapling.withSwitch(Stapling.isUsed(credentials, options.stapling()), () -> build(builder, options));
     }
 
-    /** A client context, which presents a certificate if there is one. */
-    static SslContext jdkClient(TlsOptions options, TlsCredentials credentials) {
-        SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-        TlsKeyMaterial material = options.keyMaterial();
-        if (material != null) {
-            builder.keyManager(material.keys());
-        } else if (!credentials.pairs().isEmpty()) {
-            builder.keyManager(new TlsKeyManager(credentials.pairs()));
-        }
-        trust(options, credentials, builder);
-        if (options.insecure()) {
-            builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
-        }
-        return build(builder, options);
+    /** Creates client contexts, which present a certificate if there is one. They share no sessions. */
+    static Supplier<SslContext> clients(TlsOptions options, TlsCredentials credentials) {
+        Consumer<SslContextBuilder> trust = options.insecure()
+                ? builder -> builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .endpointIdentificationAlgorithm(null)
+                : trustOf(options, credentials);
+        return () -> {
+            SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+            TlsKeyMaterial material = options.keyMaterial();
+            if (material != null) {
+                builder.keyManager(material.keys());
+            } else if (!credentials.pairs().isEmpty()) {
+                builder.keyManager(new TlsKeyManager(credentials.pairs()));
+            }
+            trust.accept(builder);
+            return build(builder, options);
+        };
     }
 
-    private static void trust(TlsOptions options, TlsCredentials credentials, SslContextBuilder builder) {
+    /** An application's trust manager that is not extended stays as it is, because only then the JDK checks host names for it. */
+    private static Consumer<SslContextBuilder> trustOf(TlsOptions options, TlsCredentials credentials) {
         TlsKeyMaterial material = options.keyMaterial();
-        if (material != null && material.trust() != null) {
-            builder.trustManager(material.trust());
-        } else if (!credentials.authorities().isEmpty()) {
-            builder.trustManager(NamelessCertificates.trust(credentials.authorities()));
-        }
+        TrustManagerFactory factory = material != null && material.trust() != null
+                ? material.trust()
+                : credentials.authorities().isEmpty()
+                        ? PeerChains.systemTrust()
+                        : NamelessCertificates.trust(credentials.authorities());
+        TrustManager[] managers = factory.getTrustManagers();
+        return managers.length == 1 && managers[0] instanceof X509ExtendedTrustManager extended
+                ? builder -> builder.trustManager(new ExplainingTrustManager(extended))
+                : builder -> builder.trustManager(factory);
     }
 
     /** Saves a server that verifies nobody from parsing the system's CA certificates. */

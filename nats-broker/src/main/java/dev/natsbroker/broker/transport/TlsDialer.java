@@ -13,12 +13,16 @@ import io.netty.util.concurrent.Future;
 import java.net.http.HttpClient;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
 /** The TLS of this server's outbound connections. Immutable. */
 public final class TlsDialer {
+    /** One for each connection: a resumed session would have the certificates of its first handshake, which either side may have renewed. */
+    private final Supplier<SslContext> contexts;
+
     private final SslContext context;
     private final TlsOptions options;
     private final PeerCheck check;
@@ -31,7 +35,8 @@ public final class TlsDialer {
     public TlsDialer(TlsOptions options, BrokerClock clock) {
         this.options = options;
         this.check = new PeerCheck(options, clock);
-        this.context = TlsContexts.jdkClient(options, TlsCredentials.loadOptional(options));
+        this.contexts = TlsContexts.clients(options, TlsCredentials.loadOptional(options));
+        this.context = contexts.get(); // so that invalid options fail now
     }
 
     /**
@@ -42,7 +47,7 @@ public final class TlsDialer {
      */
     public void connect(Channel channel, String host, int port, boolean isFirst, TlsCandidate peer) {
         SocketListener.keepReadBuffers(channel);
-        SslHandler handler = new SslHandler(context.newEngine(channel.alloc(), host, port));
+        SslHandler handler = new SslHandler(contexts.get().newEngine(channel.alloc(), host, port));
         handler.setHandshakeTimeoutMillis(options.timeout().toMillis());
         channel.pipeline().addFirst("tls-input", new TlsInput()).addFirst("tls", handler);
         handler.handshakeFuture().addListener((Future<Channel> handshake) -> {

@@ -234,7 +234,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         }
         SSLSession session = ssl.engine().getSession();
         List<X509Certificate> peer = setup.verifiesClients() ? peerCertificates(session) : List.of();
-        String problem = setup.problemOf(peer);
+        String problem = setup.established(peer);
         if (problem != null) {
             fail(problem, false);
             return;

@@ -28,14 +28,20 @@ import reactor.netty.ChannelPipelineConfigurer;
 
 /**
  * The TLS of a listener, ready for use: certificates and keys are loaded and checked. The listener holds one and gets a new one when the
- * configuration is reloaded; connections keep the setup that they started with. Immutable except for the count and the queues of handshakes.
+ * configuration is reloaded; connections keep the setup that they started with. Thread-safe.
  */
 public final class TlsSetup {
     /** How long a connection waits for buffer space to send close_notify before it is closed without it. */
     private static final long LAST_ALERT_MILLIS = 1000;
 
+    /** How long a session with a client certificate may be resumed, so that a client soon presents a renewed one. */
+    private static final Duration VERIFIED_SESSION_LIFETIME = Duration.ofSeconds(1);
+
+    /** Longer, because each context asks the OCSP responder anew. */
+    private static final Duration STAPLING_SESSION_LIFETIME = Duration.ofMinutes(1);
+
     private final TlsProvider provider;
-    private final SslContext context;
+    private final Supplier<SslContext> context;
     private final @Nullable KeyExchangeGroups groups;
     private final TlsOptions options;
     private final boolean allowNonTls;
@@ -65,9 +71,15 @@ public final class TlsSetup {
         this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
         boolean verifies = options.verify() || options.verifyAndMap();
         this.provider = TlsProvider.of(options, credentials);
-        this.context = provider.isNative()
-                ? TlsContexts.nativeServer(options, credentials, groups)
-                : TlsContexts.jdkServer(options, credentials, verifies);
+        if (verifies) {
+            Duration lifetime = staples ? STAPLING_SESSION_LIFETIME : VERIFIED_SESSION_LIFETIME;
+            this.context = new VerifyingContexts(TlsContexts.verifyingServers(options, credentials), lifetime, clock);
+        } else {
+            SslContext only = provider.isNative()
+                    ? TlsContexts.nativeServer(options, credentials, groups)
+                    : TlsContexts.jdkServer(options, credentials);
+            this.context = () -> only;
+        }
         TlsKeyMaterial material = options.keyMaterial();
         this.chains =
                 verifies ? PeerChains.to(credentials.authorities(), material == null ? null : material.trust()) : null;
@@ -106,7 +118,7 @@ public final class TlsSetup {
      * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public static SslContext httpsContext(TlsOptions options) {
-        return TlsContexts.jdkServer(options, TlsCredentials.load(options), false);
+        return TlsContexts.jdkServer(options, TlsCredentials.load(options));
     }
 
     /** Closes HTTPS connections that start a renegotiation; applied to their channels after the TLS handler. */
@@ -129,15 +141,16 @@ public final class TlsSetup {
 
     /** The server's side of TLS for one connection. Its owner enforces the handshake timeout. */
     SslHandler newHandler(ByteBufAllocator allocator) {
-        SslHandler handler =
-                provider.isNative() ? context.newHandler(allocator) : new SslHandler(jdkEngine(allocator), handshakes);
+        SslHandler handler = provider.isNative()
+                ? context.get().newHandler(allocator)
+                : new SslHandler(jdkEngine(allocator), handshakes);
         handler.setHandshakeTimeoutMillis(0);
         handler.setCloseNotifyFlushTimeoutMillis(LAST_ALERT_MILLIS);
         return handler;
     }
 
     private SSLEngine jdkEngine(ByteBufAllocator allocator) {
-        SSLEngine engine = context.newEngine(allocator);
+        SSLEngine engine = context.get().newEngine(allocator);
         if (groups != null) {
             SSLParameters parameters = engine.getSSLParameters();
             groups.applyTo(parameters);
@@ -146,9 +159,12 @@ public final class TlsSetup {
         return engine;
     }
 
-    /** Returns why a client that presented {@code peer} is rejected; null if it is accepted. */
+    /** Notes a finished handshake. Returns why its client, which has presented {@code peer}, is rejected; null if it is accepted. */
     @Nullable
-    String problemOf(List<X509Certificate> peer) {
+    String established(List<X509Certificate> peer) {
+        if (context instanceof VerifyingContexts verifying) {
+            verifying.established(peer);
+        }
         return check.problemOf(peer);
     }
 

@@ -133,6 +133,12 @@ public final class TestAuthority implements AutoCloseable {
         }
     }
 
+    /** A new certificate of a client, with its key; the times are like {@code 20300101000000Z}. */
+    TlsKeyPair keyPair(String name, String start, String end) {
+        KeyPair own = newKeys();
+        return new TlsKeyPair(List.of(issue(new X500Principal("CN=" + name), own, start, end)), own.getPrivate());
+    }
+
     private Der access() {
         String uri = "http://127.0.0.1:" + responder.getAddress().getPort() + "/ocsp";
         return sequence(
@@ -169,12 +175,17 @@ public final class TestAuthority implements AutoCloseable {
     }
 
     private X509Certificate issue(X500Principal subject, KeyPair subjectKeys, Der... extensions) {
+        return issue(subject, subjectKeys, START, END, extensions);
+    }
+
+    private X509Certificate issue(
+            X500Principal subject, KeyPair subjectKeys, String start, String end, Der... extensions) {
         List<Der> parts = new ArrayList<>(List.of(
                 Der.of(0xA0, List.of(new Der(0x02, new byte[] {2}))),
                 new Der(0x02, BigInteger.valueOf(issued.incrementAndGet()).toByteArray()),
                 sequence(new Der(Der.OBJECT_IDENTIFIER, ECDSA_WITH_SHA256)),
                 Der.parse(NAME.getEncoded()),
-                sequence(shortTime(START), shortTime(END)),
+                sequence(shortTime(start), shortTime(end)),
                 Der.parse(subject.getEncoded()),
                 Der.parse(subjectKeys.getPublic().getEncoded())));
         if (extensions.length > 0) {

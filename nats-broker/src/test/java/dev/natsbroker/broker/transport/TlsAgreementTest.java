@@ -307,7 +307,7 @@ class TlsAgreementTest {
             // then
             assertThat(client.readToEnd()).isEmpty();
             assertThat(server.closeReason()).isEqualTo("TLS Handshake Failure");
-            assertThat(server.log()).anyMatch(line -> line.endsWith("TLS handshake error: certificate not pinned"));
+            assertThat(server.log()).anyMatch(line -> line.contains("TLS handshake error: certificate not pinned"));
         }
     }
 
