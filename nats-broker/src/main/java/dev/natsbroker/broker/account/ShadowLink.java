@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.LinkSink;
@@ -11,6 +12,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.QueueNames;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards imported messages over a leaf node connection, under their subject in the connection's account. Instances for the same connection
@@ -38,13 +40,19 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
     }
 
     @Override
+    public @Nullable DeliveryDenial denialOf(Message message) {
+        return link.isTooLarge(message) ? DeliveryDenial.TOO_LARGE : null;
+    }
+
+    @Override
     public boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
         byte[] subject = message.subjectBuffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
         mapSubject(message, batch);
         try {
-            return link.denialOf(message) == null && link.servesQueue(message, queue, batch);
+            DeliveryDenial denial = link.denialOf(message);
+            return (denial == null || denial == DeliveryDenial.TOO_LARGE) && link.servesQueue(message, queue, batch);
         } finally {
             message.reroute(subject, offset, length);
         }

@@ -46,7 +46,7 @@ public enum PermissionsHeader {
 
     /**
      * Returns a copy with the header if the message is a request that {@linkplain ServerSubjects#namesSubjects needs it}, and otherwise the
-     * message itself. Permissions that do not fit into {@code sizeMax} are sent as none; the caller checks that the result fits.
+     * message itself. Permissions that do not fit into {@code sizeMax} are sent as none.
      *
      * @param permissions null if the sender is unrestricted
      */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 
 /**
  * Propagates local subscription interest to another server. Changes are queued on the threads that make them and sent on the connection's
@@ -24,6 +25,8 @@ public final class InterestAnnouncer implements Announcements {
     private record Change(Writer writer, InterestKey key, int count) {}
 
     private final OutboundLink link;
+    private final OversizedMessages oversized;
+    private final IntSupplier lineMax;
     private final Staging lines;
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
@@ -31,10 +34,12 @@ public final class InterestAnnouncer implements Announcements {
     /**
      * Creates an announcer for one connection.
      *
-     * @param link the outbound link to the remote server
+     * @param lineMax the longest control line that the remote server accepts
      */
-    public InterestAnnouncer(OutboundLink link) {
-        this.link = link;
+    public InterestAnnouncer(PeerConnection connection, IntSupplier lineMax) {
+        this.link = connection.link();
+        this.oversized = connection.oversized();
+        this.lineMax = lineMax;
         this.lines = link.newStaging();
         link.announce(this);
     }
@@ -79,7 +84,9 @@ public final class InterestAnnouncer implements Announcements {
         if (isWoken.get()) {
             isWoken.set(false); // reset first, so that later additions trigger another wakeup
             for (Change change = changes.poll(); change != null; change = changes.poll()) {
-                change.writer().write(change.key(), change.count(), lines);
+                if (oversized.mayAnnounce(change.key(), lineMax.getAsInt())) {
+                    change.writer().write(change.key(), change.count(), lines);
+                }
             }
         }
         return lines;

@@ -49,6 +49,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final Liveness liveness;
     private final PeerSession session;
     private final PeerCompression compression;
+    private final OversizedMessages oversized;
     private final InetSocketAddress address;
     private Timers.@Nullable Timer handshakeTimer;
     private volatile String shownName = "";
@@ -79,6 +80,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         this.decoder = host.decoderOf(loop);
         this.liveness = new Liveness(this, host.clock(), loop.timers());
         this.lastReadNanos = host.clock().nanoTime();
+        this.oversized = new OversizedMessages(this, host);
         this.session = sessions.apply(this);
         this.compression = new PeerCompression(this, host, session::compressionOptions);
     }
@@ -175,6 +177,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** The compression, which the session negotiates. */
     public PeerCompression compression() {
         return compression;
+    }
+
+    /** The messages that are too large for this connection. */
+    public OversizedMessages oversized() {
+        return oversized;
     }
 
     private void handshakeTimeout() {

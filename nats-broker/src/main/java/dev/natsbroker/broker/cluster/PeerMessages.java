@@ -161,7 +161,7 @@ public final class PeerMessages {
     }
 
     /** The encoded length of the queue names, including the marker before them. */
-    private static int lengthOf(QueueNames queues) {
+    static int lengthOf(QueueNames queues) {
         int length = queues.count() > 0 ? 2 : 0;
         for (int i = 0; i < queues.count(); i++) {
             length += queues.name(i).length + 1;

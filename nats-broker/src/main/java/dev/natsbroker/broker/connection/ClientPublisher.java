@@ -118,12 +118,7 @@ final class ClientPublisher {
     private void routeWithSender(Message message, MatchCache matchCache, @Nullable Trace trace) {
         Message verified =
                 login.withSender(message, loop.router(), connection.settings().maxPayload());
-        // Another server would close its connection to this one for an oversized message.
-        if (verified != message && verified.bodyLength() > connection.settings().maxPayload()) {
-            session.fail(ProtocolError.MAX_PAYLOAD);
-        } else {
-            route(verified, true, matchCache, trace);
-        }
+        route(verified, true, matchCache, trace);
     }
 
     private void route(Message message, boolean goesOn, MatchCache matchCache, @Nullable Trace trace) {

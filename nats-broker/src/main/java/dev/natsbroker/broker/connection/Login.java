@@ -365,7 +365,7 @@ public final class Login implements Authentication.Peer {
 
     /**
      * The message with what its receivers must know of this client: its permissions if it is a JetStream request that depends on them, and its
-     * name if the subject has a verified sender. Valid until the next call with {@code router}; the caller checks that a copy fits {@code sizeMax}.
+     * name if the subject has a verified sender. Valid until the next call with {@code router}.
      */
     public Message withSender(Message message, Router router, int sizeMax) {
         Message restricted = PermissionsHeader.CLIENT.addTo(message, permissions, sizeMax);

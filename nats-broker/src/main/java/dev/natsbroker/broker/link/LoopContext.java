@@ -132,7 +132,8 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         }
     }
 
-    private void publishLater(Runnable publishing) {
+    /** Runs {@code publishing} as a task of this loop, and flushes what it has published. Dropped during shutdown. */
+    public void publishLater(Runnable publishing) {
         tryExecute(() -> {
             publishing.run();
             flush();

@@ -20,6 +20,7 @@ public final class DeliveryBatch {
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
     private long stallNanos;
     private long denials;
+    private @Nullable String sizeDenial;
     private byte[] subjectSpace = new byte[256];
     private @Nullable SuccessorMarks marks;
 
@@ -95,9 +96,21 @@ public final class DeliveryBatch {
     /** Records that the permissions of a receiver have denied a message. */
     public void denied() {
         denials++;
+        sizeDenial = null;
     }
 
-    /** How often that has happened on this thread. */
+    /** Records that a message is too large for a connection to another server. */
+    public void deniedForSize(String reason) {
+        denials++;
+        sizeDenial = reason;
+    }
+
+    /** The reason of the last denial if it was for a size, otherwise null. */
+    public @Nullable String sizeDenial() {
+        return sizeDenial;
+    }
+
+    /** The number of denials on this thread. */
     public long denials() {
         return denials;
     }

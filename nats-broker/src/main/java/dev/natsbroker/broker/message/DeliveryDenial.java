@@ -13,7 +13,9 @@ public enum DeliveryDenial {
     /** The connection is closing, for instance as a slow consumer. */
     CONNECTION_CLOSED("Not delivered because client is closed"),
     /** The remote server would reject the message as too large. */
-    TOO_LARGE("Not delivered because the message exceeds max_payload with the headers of its trace"),
+    TOO_LARGE("Not delivered because the message exceeds the max_payload of the remote server"),
+    /** The message is forwarded without its trace, with whose headers the remote server would reject it. */
+    TRACE_TOO_LARGE("Message delivered without its trace, whose headers exceed the max_payload of the remote server"),
     /** The other server would deliver a message that is only to be traced. */
     WOULD_BE_DELIVERED("Not delivered because remote does not support message tracing"),
     /** The message is forwarded, but its trace is not. */

@@ -27,6 +27,11 @@ public interface LinkSink extends MessageSink {
         return null;
     }
 
+    /** Whether {@code message} is too large for the remote server. {@link #forward} reports such a message. */
+    default boolean isTooLarge(Message message) {
+        return false;
+    }
+
     /** Whether members of {@code queue} on the remote server may receive {@code message}. Called on the thread that owns {@code batch}. */
     default boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
         return true;

@@ -48,8 +48,12 @@ public interface Publisher {
         return null;
     }
 
-    /** Grows whenever the permissions of a receiver on this server deny a message of this thread. */
+    /** Grows whenever this server denies a receiver a message of this thread, for its permissions or for the size. */
     long denials();
+
+    /** The reason of the last denial if the message was too large for a connection to another server, otherwise null. */
+    @Nullable
+    String sizeDenial();
 
     /** The stall time that slow receivers requested since the last call, 0 if none. */
     long takeStallNanos();

@@ -105,7 +105,7 @@ final class PublishGuard {
             return new Verdict(null, ReasonCode.NOT_AUTHORIZED);
         }
         Message verified = withSender(head);
-        // Another server would close its connection to this one for an oversized message.
+        // Another server may not accept an oversized message.
         if (stores.loop.options().hasOtherServers()) {
             requireSize(
                     verified.bodyLength() + message.payload().length + verified.subjectLength() + STORED_HEADER_BYTES,

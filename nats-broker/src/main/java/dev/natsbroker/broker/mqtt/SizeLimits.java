@@ -23,7 +23,7 @@ record SizeLimits(int packetMax, int publishedMax, int routedMax, boolean isAnno
         return new SizeLimits(packetMax, userMax, serverMax, false);
     }
 
-    /** For version 5. A leaf node closes its connection for a message beyond {@code max_payload}, so only a single server can add the reserve. */
+    /** For version 5. A leaf node may not accept a message beyond {@code max_payload}, so only a single server can add the reserve. */
     static SizeLimits ofPackets(int userMax, int serverMax, boolean hasOtherServers) {
         if (!hasOtherServers) {
             int routedMax = (int) Math.min(Integer.MAX_VALUE, (long) serverMax + RESERVE_MAX);

@@ -57,6 +57,11 @@ public record GuardedPublisher(Publisher next, ApiGuard guard) implements Publis
     }
 
     @Override
+    public @Nullable String sizeDenial() {
+        return next.sizeDenial();
+    }
+
+    @Override
     public long takeStallNanos() {
         return next.takeStallNanos();
     }

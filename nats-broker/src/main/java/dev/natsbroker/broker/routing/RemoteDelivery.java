@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
@@ -191,6 +192,22 @@ final class RemoteDelivery {
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
             int weight = weightAt(distance, message, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);
+        }
+        if (!isServed) {
+            offerTooLarge(message, matches, group, source);
+        }
+    }
+
+    /** If the message is too large for the links of all members, one of them gets it nevertheless, to report that. */
+    private void offerTooLarge(Message message, Matches<Subscription> matches, int group, MessageSource source) {
+        for (int i = 0, n = matches.groupSize(group); i < n; i++) {
+            Subscription member = matches.member(group, i);
+            if (member.sink() instanceof LinkSink link
+                    && distance(member, source) < OUT_OF_REACH
+                    && link.denialOf(message) == DeliveryDenial.TOO_LARGE
+                    && offerMember(message, member, matches.queue(group))) {
+                return;
+            }
         }
     }
 

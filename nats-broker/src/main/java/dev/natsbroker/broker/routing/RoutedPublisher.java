@@ -97,6 +97,11 @@ public final class RoutedPublisher implements Publisher {
     }
 
     @Override
+    public @Nullable String sizeDenial() {
+        return router.batch().sizeDenial();
+    }
+
+    @Override
     public long takeStallNanos() {
         return stallNanos.getAsLong();
     }

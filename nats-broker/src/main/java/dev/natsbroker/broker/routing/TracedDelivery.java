@@ -91,6 +91,12 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         Message onward = withHop(message, hop);
         DeliveryDenial denial =
                 trace.isOnly() && !server.takesTraces() ? DeliveryDenial.WOULD_BE_DELIVERED : link.denialOf(onward);
+        if (denial == DeliveryDenial.TOO_LARGE && !trace.isOnly()) {
+            Message untraced = TraceHeaders.REMOVE.copy(message, new OutboundMessage());
+            boolean isTaken = link.forward(untraced, source, queues, batch);
+            trace.forwarded(server, account, hop, isTaken ? DeliveryDenial.TRACE_TOO_LARGE : denial);
+            return isTaken;
+        }
         if (denial == null && !link.forward(onward, source, queues, batch)) {
             denial = DeliveryDenial.CONNECTION_CLOSED;
         }

@@ -70,7 +70,7 @@ final class TraceReporter implements TraceReports {
                 .body(encoding.headers(), encoding.encode(trace.report(server)));
         int size = report.view().bodyLength();
         int max = context.view().options().limits().maxPayloadBytes();
-        if (size > max) { // an oversized report would close a leaf node connection
+        if (size > max) { // an oversized report would not cross a leaf node connection
             dropped(trace, "it has " + size + " bytes and max_payload is " + max + "; send Accept-Encoding: gzip");
         } else {
             publisher.publish(report);

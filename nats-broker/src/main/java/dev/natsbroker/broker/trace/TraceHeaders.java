@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.trace;
 
 import dev.natsbroker.broker.message.HeaderEdit;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -33,6 +34,9 @@ public final class TraceHeaders {
 
     /** Disables further tracing of a message on all servers. */
     public static final HeaderEdit DISABLE = HeaderEdit.setting(DESTINATION, NOWHERE);
+
+    /** Removes the request for a trace, for a message that must not grow. */
+    public static final HeaderEdit REMOVE = HeaderEdit.removing(HeaderGuard.of(DESTINATION, HOP));
 
     private static final byte[] NOWHERE_BYTES = ascii(NOWHERE);
     private static final byte[] DESTINATION_START = ascii("\r\n" + DESTINATION + ':');

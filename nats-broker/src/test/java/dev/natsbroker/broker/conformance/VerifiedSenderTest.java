@@ -124,11 +124,11 @@ class VerifiedSenderTest {
     }
 
     @Test
-    void shouldCountTheHeaderAgainstMaxPayload() {
-        try (RawClient plain = server.connect("\"user\":\"a\",\"pass\":\"p\"")) {
-            plain.send("PUB orders.new 1000\r\n" + "x".repeat(1000) + "\r\n");
+    void shouldAddTheHeaderBeyondMaxPayload() {
+        try (RawClient plain = server.connect("\"user\":\"a\",\"pass\":\"p\",\"headers\":true")) {
+            plain.send("SUB orders.new 1\r\nPUB orders.new 1000\r\n" + "x".repeat(1000) + "\r\n");
 
-            assertThat(plain.readUntilClosed()).contains("Maximum Payload Violation");
+            assertThat(plain.readUntil("x".repeat(1000))).contains(OF_A.strip());
         }
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.gateway;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.GatewayReplies;
+import dev.natsbroker.broker.cluster.OversizedMessages;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.link.LinkedSink;
@@ -88,6 +89,10 @@ final class GatewayLink implements LinkedSink {
         if (gateway.isClosing()) {
             return false;
         }
+        if (OversizedMessages.lineLength(message, queues) > gateway.maxControlLine()) {
+            withhold(message, queues, batch);
+            return false;
+        }
         Staging target = link.staging(batch);
         if (!link.hasSpace(target, batch)) {
             return false;
@@ -101,6 +106,15 @@ final class GatewayLink implements LinkedSink {
         }
         account.traffic().countSent(ConnectionKind.GATEWAY, 1, message.bodyLength(), batch);
         return true;
+    }
+
+    private void withhold(Message message, QueueNames queues, DeliveryBatch batch) {
+        int max = gateway.maxControlLine();
+        Message notice =
+                gateway.connection().oversized().withhold(message, account, OversizedMessages.lineTooLong(max), batch);
+        if (notice != null && gateway.takesHeaders() && OversizedMessages.lineLength(notice, queues) <= max) {
+            forward(notice, MessageSource.SYSTEM, queues, batch);
+        }
     }
 
     private void write(Staging target, Message message, QueueNames queues) {

@@ -60,7 +60,7 @@ final class InboundGateway extends Gateway {
     InboundGateway(PeerConnection connection, Gateways gateways) {
         super(connection, gateways);
         this.source = MessageSource.ofServer(ConnectionKind.GATEWAY, null, connection.queues());
-        this.announcer = new InterestAnnouncer(connection.link());
+        this.announcer = new InterestAnnouncer(connection, this::maxControlLine);
         this.unwanted = new UnwantedAccounts(connection);
     }
 

@@ -48,7 +48,6 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private @Nullable Permissions announced;
 
     private @Nullable VerifiedSender sender;
-    private int maxPayload;
     private int maxSubscriptions = AccountLimits.UNLIMITED;
 
     AcceptedLeafNode(PeerConnection connection, LeafNodes nodes, ConnectionType type) {
@@ -61,7 +60,6 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 connection.loop().timers(),
                 nodes.host().clock());
         this.events = new LeafEvents(connection, nodes);
-        this.maxPayload = nodes.maxPayload();
     }
 
     @Override
@@ -101,8 +99,9 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         }
     }
 
-    private PeerHandshake introduction() {
-        return nodes.introduction().with("client_id", (int) connection.id());
+    @Override
+    PeerHandshake introduction() {
+        return withLimits(nodes.introduction()).with("client_id", (int) connection.id());
     }
 
     @Override
@@ -113,11 +112,6 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     @Override
     public boolean isDecoding() {
         return super.isDecoding() && !authentication.isLoggingIn();
-    }
-
-    @Override
-    public int maxPayload() {
-        return maxPayload;
     }
 
     @Override
@@ -133,8 +127,12 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        // Only the compression mode matters in a leaf node's INFO.
-        PeerHandshake info = connectRequired() ? read("INFO", bytes, offset, length) : null;
+        if (!connectRequired()) {
+            limitAnnounced(
+                    Objects.requireNonNullElse(PeerHandshake.read(bytes, offset, length), PeerHandshake.empty()));
+            return;
+        }
+        PeerHandshake info = read("INFO", bytes, offset, length);
         if (info != null) {
             connection.compression().negotiate(info, greeting(), false);
         }
@@ -263,9 +261,9 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     private void useLimits(UserIdentity user, Account account) {
         AccountLimits ofAccount = account.limits();
-        maxPayload = smaller(
+        limitPayload(smaller(
                 nodes.maxPayload(),
-                smaller(ofAccount.maxPayload(), user.limits().maxPayload()));
+                smaller(ofAccount.maxPayload(), user.limits().maxPayload())));
         maxSubscriptions = smaller(
                 nodes.maxSubscriptions(),
                 smaller(ofAccount.maxSubscriptions(), user.limits().maxSubscriptions()));
@@ -290,25 +288,22 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                     + " of a message needs the permission to publish there");
             return null;
         }
-        Message restricted = PermissionsHeader.LEAF_NODE.addTo(message, permissions, nodes.maxPayload());
-        if (restricted != message && restricted.bodyLength() > nodes.maxPayload()) {
-            connection.logError("Dropped the request " + Subjects.quote(message.subjectText())
-                    + ": with the permissions of the leaf node it exceeds max_payload");
-            return null;
-        }
-        return restricted;
+        return PermissionsHeader.LEAF_NODE.addTo(message, permissions, nodes.maxPayload());
     }
 
-    /** A message without space for the header gets none: rejecting it would disconnect all clients of the leaf node. */
     @Override
     Message withSender(Message message, Router router) {
-        Message verified = Objects.requireNonNull(sender).applyTo(message, router);
-        return verified.bodyLength() > nodes.maxPayload() ? super.withSender(message, router) : verified;
+        return Objects.requireNonNull(sender).applyTo(message, router);
     }
 
     @Override
     void refresh() {
         authentication.refresh();
+        UserIdentity user = user();
+        LeafPeer peer = peer();
+        if (user != null && peer != null) {
+            useLimits(user, peer.account());
+        }
         super.refresh();
     }
 

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
+import dev.natsbroker.broker.cluster.OversizedMessages;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.QueueRetry;
 import dev.natsbroker.broker.cluster.RemoteInterest;
@@ -56,6 +57,7 @@ final class LeafLink implements LinkedSink {
 
     private final boolean takesHeaders;
     private final LeafInterest announced;
+    private final RemoteLimits limits;
 
     LeafLink(LeafNode node, LeafPeer peer) {
         this.node = node;
@@ -71,6 +73,8 @@ final class LeafLink implements LinkedSink {
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
+        this.limits = new RemoteLimits(
+                peer.info(), node.nodes.learnedLimits().of(peer, node.nodes.maxPayload()), node.maxControlLine());
         this.announced = new LeafInterest(peer, link, this::counts, importGroup());
     }
 
@@ -109,6 +113,11 @@ final class LeafLink implements LinkedSink {
     /** The interest of the remote server. */
     RemoteInterest remote() {
         return remote;
+    }
+
+    /** What the remote server accepts. */
+    RemoteLimits limits() {
+        return limits;
     }
 
     // ---- outbound ----
@@ -165,8 +174,12 @@ final class LeafLink implements LinkedSink {
         if (!peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
             return peer.isHub() ? DeliveryDenial.PUBLISH_DENIED : DeliveryDenial.SUBSCRIPTION_DENIES;
         }
-        // Trace headers enlarge a message, and an oversized message would close the connection.
-        return message.bodyLength() > node.nodes.maxPayload() ? DeliveryDenial.TOO_LARGE : null;
+        return isTooLarge(message) ? DeliveryDenial.TOO_LARGE : null;
+    }
+
+    @Override
+    public boolean isTooLarge(Message message) {
+        return !limits.accepts(message);
     }
 
     @Override
@@ -179,6 +192,10 @@ final class LeafLink implements LinkedSink {
     public boolean forward(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
         if (node.isClosing()
                 || !peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
+            return false;
+        }
+        if (!fits(message, queues)) {
+            withhold(message, queues, batch);
             return false;
         }
         Staging target = link.staging(batch);
@@ -198,6 +215,20 @@ final class LeafLink implements LinkedSink {
         }
         peer.account().traffic().countSent(ConnectionKind.LEAF, 1, message.bodyLength(), batch);
         return true;
+    }
+
+    private boolean fits(Message message, QueueNames queues) {
+        return OversizedMessages.lineLength(message, queues) <= limits.lineMax() && limits.accepts(message);
+    }
+
+    private void withhold(Message message, QueueNames queues, DeliveryBatch batch) {
+        String reason = isTooLarge(message)
+                ? limits.payload().exceededBy(message)
+                : OversizedMessages.lineTooLong(limits.lineMax());
+        Message notice = node.connection().oversized().withhold(message, peer.account(), reason, batch);
+        if (notice != null && takesHeaders && fits(notice, queues)) {
+            forward(notice, MessageSource.SYSTEM, queues, batch);
+        }
     }
 
     private void stage(Staging target, Message message, QueueNames queues) {
@@ -225,6 +256,14 @@ final class LeafLink implements LinkedSink {
         MappedReplies.unmapReply(message, peer.account(), replies == null ? GatewayReplies.Listener.NONE : replies);
         if (!peer.rules().mayAnswer(message)) {
             return;
+        }
+        PayloadLimit own = node.payloadLimit();
+        if (!own.accepts(message)) {
+            // Closing the connection would cut off all clients behind it, and a source would send the message again.
+            message = node.connection().oversized().drop(message, peer.account(), own.exceededBy(message));
+            if (message == null) {
+                return;
+            }
         }
         boolean isRetry = QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info());
         source.forGroupsOnly(isRetry);

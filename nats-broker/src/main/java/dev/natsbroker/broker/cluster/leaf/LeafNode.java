@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.config.AccountLimits;
@@ -31,11 +32,17 @@ abstract class LeafNode extends PeerSession {
     final LeafNodes nodes;
     private final String cluster;
     private volatile @Nullable LeafLink link;
+    private PayloadLimit payloadLimit;
+
+    /** A larger message closes the connection. It never falls, because messages are under way when a reload lowers the limit. */
+    private int bufferedMax;
 
     LeafNode(PeerConnection connection, LeafNodes nodes) {
         super(connection);
         this.nodes = nodes;
         this.cluster = nodes.clusterOrServer();
+        this.payloadLimit = PayloadLimit.own(nodes.maxPayload());
+        this.bufferedMax = payloadLimit.largest();
     }
 
     /** The name of this server's cluster when the connection was opened. */
@@ -48,6 +55,41 @@ abstract class LeafNode extends PeerSession {
 
     abstract boolean isWebSocket();
 
+    /** What this side accepts. */
+    PayloadLimit payloadLimit() {
+        return payloadLimit;
+    }
+
+    /** The INFO that this side sends after a change. */
+    PeerHandshake introduction() {
+        return withLimits(PeerHandshake.empty());
+    }
+
+    /** Adds what this side accepts to its INFO or CONNECT. */
+    PeerHandshake withLimits(PeerHandshake handshake) {
+        return RemoteLimits.announce(handshake, payloadLimit, maxControlLine());
+    }
+
+    /** Sets what this side accepts. An established peer that knows such changes is told; the caller flushes. */
+    void limitPayload(int bytes) {
+        bufferedMax = Math.max(bufferedMax, PayloadLimit.own(nodes.maxPayload()).largest());
+        if (bytes != payloadLimit.bytes()) {
+            payloadLimit = PayloadLimit.own(bytes);
+            LeafPeer peer = peer();
+            if (peer != null && PayloadLimit.isAnnouncedIn(peer.info())) {
+                connection.send(introduction().line("INFO"));
+            }
+        }
+    }
+
+    /** Takes the limit from an INFO that follows the handshake. */
+    void limitAnnounced(PeerHandshake said) {
+        LeafLink established = link;
+        if (established != null && PayloadLimit.isAnnouncedIn(said)) {
+            established.limits().payload(PayloadLimit.in(said, 0));
+        }
+    }
+
     /** Completes the handshake, and announces the local interest to the remote server. */
     void establish(LeafPeer peer) {
         connection.named(peer.name());
@@ -57,7 +99,7 @@ abstract class LeafNode extends PeerSession {
         connection.established();
         connection.flush(); // flush the earlier lines first
         connection.send(("LS+ " + nodes.loopDetection(peer.account()) + "\r\n").getBytes(StandardCharsets.US_ASCII));
-        made.announceTo(new InterestAnnouncer(connection.link()));
+        made.announceTo(new InterestAnnouncer(connection, made.limits()::lineMax));
         connection.ping();
         connection.flush();
     }
@@ -73,6 +115,9 @@ abstract class LeafNode extends PeerSession {
             connection.close(CloseReason.CLUSTER_NAME_CONFLICT);
         } else {
             established.updateAnnouncements();
+            if (!established.limits().payload().hasAllowance()) {
+                established.limits().payload(nodes.learnedLimits().of(established.peer(), nodes.maxPayload()));
+            }
         }
     }
 
@@ -90,7 +135,7 @@ abstract class LeafNode extends PeerSession {
 
     @Override
     public int maxPayload() {
-        return nodes.maxPayload();
+        return bufferedMax;
     }
 
     @Override
@@ -238,7 +283,15 @@ abstract class LeafNode extends PeerSession {
 
     @Override
     public void onError(byte[] bytes, int offset, int length) {
-        connection.logError("Leafnode Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
+        String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
+        connection.logError("Leafnode Error " + text);
+        LeafLink established = link;
+        if (established != null && text.contains(ProtocolError.MAX_PAYLOAD.text())) {
+            RemoteLimits limits = established.limits();
+            if (!limits.payload().hasAllowance() && limits.largestSent() > 0) {
+                nodes.learnedLimits().add(established.peer(), limits.largestSent() - 1);
+            }
+        }
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class LeafNodes implements AutoCloseable {
     private final LoopContext owner;
     private final DialerFactory dialers;
 
-    /** The options at the start; a reload changes only {@link #tls}, {@link #compression} and {@link #remotes}. */
+    /** The options at the start; a reload changes only {@link #tls}, {@link #compression}, {@link #maxPayload} and {@link #remotes}. */
     private final BrokerOptions options;
 
     private final PeerHandshake info;
@@ -70,6 +70,8 @@ public final class LeafNodes implements AutoCloseable {
     private final LeafRemotes remotes;
     private volatile @Nullable TlsSetup tls;
     private volatile CompressionOptions compression;
+    private volatile int maxPayload;
+    private final LearnedLimits learnedLimits = new LearnedLimits();
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
     private final Queue<ClosedLeafNode> closed = new LinkedBlockingQueue<>(CLOSED_MAX);
     private final Map<Account, String> loopDetection = new ConcurrentHashMap<>();
@@ -120,6 +122,7 @@ public final class LeafNodes implements AutoCloseable {
         this.extension = extension;
         this.tls = tlsOfPort(options, host);
         this.compression = leafs.compression();
+        this.maxPayload = options.limits().maxPayloadBytes();
         this.remotes = new LeafRemotes(options, this);
     }
 
@@ -128,12 +131,14 @@ public final class LeafNodes implements AutoCloseable {
         return tls == null ? null : new TlsSetup(tls, false, host.clock(), host.log());
     }
 
-    /** Loads the reloadable settings: certificates, compression and remotes. Returns the action that applies them. */
+    /** Loads the reloadable settings: certificates, compression, the payload limit and remotes. Returns the action that applies them. */
     public Runnable prepare(BrokerOptions next) {
         TlsSetup ofPort = tlsOfPort(next, host);
         List<RemoteSetup> wanted = remotes.load(next);
         return () -> {
             tls = ofPort;
+            maxPayload = next.limits().maxPayloadBytes();
+            learnedLimits.clear();
             refresh();
             remotes.apply(wanted);
             compression = next.leafNodes().compression();
@@ -219,7 +224,11 @@ public final class LeafNodes implements AutoCloseable {
     }
 
     int maxPayload() {
-        return options.limits().maxPayloadBytes();
+        return maxPayload;
+    }
+
+    LearnedLimits learnedLimits() {
+        return learnedLimits;
     }
 
     /** The limit for the subscriptions of a connection; negative for none. */

@@ -92,6 +92,8 @@ final class SolicitedLeafNode extends LeafNode {
             signIn(said);
         } else if (peer() == null && said.is("connect_info")) {
             bound(said);
+        } else {
+            limitAnnounced(said);
         }
         if (!isClosing()) { // listeners of other types advertise addresses, too
             remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
@@ -136,7 +138,8 @@ final class SolicitedLeafNode extends LeafNode {
         ServerLogin login = remote.url().login();
         asksToExtend = nodes.extension().asks(remote);
         PeerHandshake self = asksToExtend ? JetStreamExtension.ask(nodes.self(), remote.account()) : nodes.self();
-        PeerHandshake connect = self.withLogin(login)
+        PeerHandshake connect = withLimits(self)
+                .withLogin(login)
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
                 .with("remote_account", remote.account().name())
                 .with("is_hub", options.hub())
@@ -181,6 +184,12 @@ final class SolicitedLeafNode extends LeafNode {
                 options.isolates() || nodes.options().isolates(),
                 new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
         refresh(); // it missed any change made before it was registered as established
+    }
+
+    @Override
+    void refresh() {
+        limitPayload(nodes.maxPayload());
+        super.refresh();
     }
 
     /** The subjects that cross are fixed at authentication, so a change of the extension request requires a new connection. */

@@ -66,7 +66,7 @@ final class Route extends PeerSession {
         this.unknown = new UnknownAccounts(connection);
         this.request = request;
         this.slot = request == null ? RouteSlot.FIRST : request.slot();
-        this.announcer = new InterestAnnouncer(connection.link());
+        this.announcer = new InterestAnnouncer(connection, this::maxControlLine);
     }
 
     // ---- handshake ----

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
+import dev.natsbroker.broker.cluster.OversizedMessages;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.QueueRetry;
@@ -129,6 +130,10 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         if (route.isClosing() || route.withholds(message)) {
             return false;
         }
+        if (OversizedMessages.lineLength(message, queues) > route.maxControlLine()) {
+            withhold(message, queues, batch);
+            return false;
+        }
         Staging target = link.staging(batch);
         if (!link.hasSpace(target, batch)) {
             return false;
@@ -142,6 +147,15 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         }
         account.traffic().countSent(ConnectionKind.ROUTE, 1, message.bodyLength(), batch);
         return true;
+    }
+
+    private void withhold(Message message, QueueNames queues, DeliveryBatch batch) {
+        int max = route.maxControlLine();
+        Message notice =
+                route.connection().oversized().withhold(message, account, OversizedMessages.lineTooLong(max), batch);
+        if (notice != null && route.takesHeaders() && OversizedMessages.lineLength(notice, queues) <= max) {
+            forward(notice, MessageSource.SYSTEM, queues, batch);
+        }
     }
 
     private void write(Staging target, Message message, MessageSource from, QueueNames queues) {

@@ -6,11 +6,12 @@ import dev.natsbroker.broker.jetstream.store.DeadLetterState;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.SizeNotice;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,7 @@ final class DeadLetterWriter {
         this.pending = context.state.pending();
         this.schedule = schedule;
         this.retry = new ResettableTimer(context.timers, context.clock, this::retry);
-        this.inbox = IncomingMessage.DEAD_LETTER_REPLY + context.nuid.next() + '.';
+        this.inbox = SizeNotice.DEAD_LETTER_REPLY + context.nuid.next() + '.';
         failures().forEach((sequence, failure) -> unlogged.add(new Held(sequence, failure)));
     }
 
@@ -219,8 +220,11 @@ final class DeadLetterWriter {
         out.to(target.getBytes(StandardCharsets.UTF_8))
                 .reply(AsciiBuffer.of(reply), 0, reply.length())
                 .body(letter.headers(), letter.payload());
-        if (context.host.publisher().publish(out) == 0) {
-            failed("no stream captures " + target);
+        Publisher publisher = context.host.publisher();
+        long denials = publisher.denials();
+        if (publisher.publish(out) == 0) {
+            String tooLarge = publisher.denials() == denials ? null : publisher.sizeDenial();
+            failed(tooLarge == null ? "no stream captures " + target : target + " is rejected: " + tooLarge);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers messages in rounds, to pull requests or to the deliver subject: redeliveries first, then deferred and new messages. Owned by the lane. */
@@ -30,6 +31,7 @@ final class Delivery {
     private static final int PACKED_PER_SINGLE = 4;
 
     private static final int SMALL_BYTES = 512;
+    private static final long TOO_LARGE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** For the pull requests of an MQTT shared subscription. Its {@code max_ack_pending} is that of one member, who could use it up. */
     private static final int SHARED_PENDING_MAX = 100_000;
@@ -117,8 +119,7 @@ final class Delivery {
         End end = run(isPush);
         long stall = context.host.publisher().takeStallNanos();
         if (stall > 0) {
-            stalledUntilNanos = nowNanos + stall;
-            replayTimer.at(stalledUntilNanos);
+            pause(stall);
         }
         return end == End.YIELDED && stall > 0 ? End.PACED : end;
     }
@@ -180,6 +181,12 @@ final class Delivery {
             }
             if (outcome == Outcome.NO_RECEIVER) {
                 requests.lost(request);
+            } else if (outcome == Outcome.TOO_LARGE) {
+                if (passTooLarge()) {
+                    requests.passOver(request);
+                    return null;
+                }
+                requests.lost(request); // the status ends it, and another receiver may take the message
             } else if (++denials >= requests.passOver(request)) {
                 passDenied();
                 return null;
@@ -209,6 +216,9 @@ final class Delivery {
             passDenied();
             return null;
         }
+        if (outcome == Outcome.TOO_LARGE) {
+            return passTooLarge() ? null : pause(TOO_LARGE_PAUSE_NANOS);
+        }
         budget -= PACKED_PER_SINGLE;
         long counted = writer.size(target, message);
         delivered();
@@ -230,6 +240,25 @@ final class Delivery {
             pendingCount.delivered();
             context.cursor.pass(message.sequence());
         }
+    }
+
+    /**
+     * With explicit acks, a message that is too large for a receiver counts as a delivery that gets no ack. Any other consumer stays at it,
+     * because passing it, or a later ack, would be final. Returns whether it is passed.
+     */
+    private boolean passTooLarge() {
+        if (context.config().ackPolicy() != AckPolicy.EXPLICIT) {
+            return false;
+        }
+        budget -= PACKED_PER_SINGLE;
+        delivered();
+        return true;
+    }
+
+    private End pause(long nanos) {
+        stalledUntilNanos = nowNanos + nanos;
+        replayTimer.at(stalledUntilNanos);
+        return End.PACED;
     }
 
     /** Finds the next message without advancing; a new one only with fewer than {@code maxAckPending} pending, unless that is 0. */

@@ -20,6 +20,8 @@ final class DeliveryWriter {
         RECEIVED,
         /** There is a subscriber, but its permissions deny the message's subject. */
         DENIED,
+        /** The message is too large for the connection to the subscriber's server, which has told the subscriber so. */
+        TOO_LARGE,
         /** There is no subscriber that takes messages. */
         NO_RECEIVER
     }
@@ -136,7 +138,10 @@ final class DeliveryWriter {
         if (publisher.publish(format(target, message)) > 0) {
             return Outcome.RECEIVED;
         }
-        return publisher.denials() == denials ? Outcome.NO_RECEIVER : Outcome.DENIED;
+        if (publisher.denials() == denials) {
+            return Outcome.NO_RECEIVER;
+        }
+        return publisher.sizeDenial() == null ? Outcome.DENIED : Outcome.TOO_LARGE;
     }
 
     private OutboundMessage format(byte[] target, StoredMessage message) {

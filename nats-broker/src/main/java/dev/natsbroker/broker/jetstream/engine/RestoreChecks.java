@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.message.ServerHeaders;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +21,6 @@ import java.util.Map;
  * the stream's lane.
  */
 final class RestoreChecks {
-    /** A stored message may have grown by headers of the server, such as that of its source. */
-    private static final int SERVER_HEADERS_MAX = 16 << 10;
-
     /** A larger value would overflow when added to the current usage. */
     private static final long BYTES_MAX = Long.MAX_VALUE / 2;
 
@@ -39,7 +37,7 @@ final class RestoreChecks {
         }
         long size = (long) message.headersLength + message.payloadLength;
         long max = stream.host().maxPayload();
-        if (message.payloadLength > max || size > max + SERVER_HEADERS_MAX) {
+        if (message.payloadLength > max || size > max + ServerHeaders.LENGTH_MAX) {
             throw rejection("message sequence " + message.sequence + " exceeds maximum payload size");
         }
         requireSpaceFor(stream, size + message.subjectLength);

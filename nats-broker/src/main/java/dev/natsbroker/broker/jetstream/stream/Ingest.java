@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
@@ -32,6 +33,7 @@ final class Ingest implements Intake {
     private final StreamCommit commit;
     private final MessageEffects effects;
     private @Nullable SubjectTransform transform;
+    private ApiError rejection = JetStreamError.INSUFFICIENT_RESOURCES.toError();
 
     Ingest(
             StreamContext context,
@@ -84,7 +86,7 @@ final class Ingest implements Intake {
             return 0;
         }
         if (verdict == PublishChecks.Verdict.REJECT) {
-            commit.refused(checks.error(), message);
+            reject(checks.error(), message);
             return 0;
         }
         long sequence = store(message, verdict == PublishChecks.Verdict.STORE);
@@ -92,6 +94,16 @@ final class Ingest implements Intake {
             acknowledge(sequence, message);
         }
         return sequence;
+    }
+
+    private void reject(ApiError reason, IncomingMessage message) {
+        rejection = reason;
+        commit.refused(reason, message);
+    }
+
+    @Override
+    public ApiError rejection() {
+        return rejection;
     }
 
     @Override
@@ -151,7 +163,7 @@ final class Ingest implements Intake {
                 store.skipTo(target.sequence, target.timeNanos);
             }
         } catch (StoreFullException e) {
-            commit.refused(JetStreamError.INSUFFICIENT_RESOURCES.toError(), message);
+            reject(JetStreamError.INSUFFICIENT_RESOURCES.toError(), message);
             return 0;
         }
         return target.sequence;

@@ -21,6 +21,7 @@ import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.jetstream.stream.schedule.ScheduleChecks;
+import dev.natsbroker.broker.message.ServerHeaders;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -145,9 +146,16 @@ public final class PublishChecks {
         return space(incoming, config, size);
     }
 
-    /** The limit is for publishers. Applied to dead letters, it would let one large message stop its consumer. */
+    /** The limit is for publishers. Applied to what servers add, it would let one large message stop a consumer, a source or a schedule. */
     private static boolean isTooLarge(IncomingMessage incoming, StreamConfig config) {
-        return config.maxMsgSize() >= 0 && incoming.size() > config.maxMsgSize() && !incoming.isDeadLetter();
+        if (config.maxMsgSize() < 0 || incoming.size() <= config.maxMsgSize() || incoming.isDeadLetter()) {
+            return false;
+        }
+        NewMessage message = incoming.message();
+        return !incoming.isSourced()
+                || incoming.size()
+                                - ServerHeaders.lengthIn(message.headers, message.headersOffset, message.headersLength)
+                        > config.maxMsgSize();
     }
 
     private long size(NewMessage message) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.StagedMessage;
 import java.util.List;
@@ -16,6 +17,9 @@ public interface Intake {
      * @return its sequence, or 0 if it was rejected or is a {@linkplain IncomingMessage#duplicateOf duplicate}
      */
     long publish(IncomingMessage message);
+
+    /** Why {@link #publish} has last rejected a message. */
+    ApiError rejection();
 
     /**
      * Appends a checked message and applies its side effects.

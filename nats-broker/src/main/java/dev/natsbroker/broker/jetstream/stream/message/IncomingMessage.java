@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.FastBatchSubject;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.SizeNotice;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +35,8 @@ public final class IncomingMessage {
         }
     }
 
-    /** How the reply subject of a server's dead letter begins. No client may use the first token, and no import yields the second. */
-    public static final String DEAD_LETTER_REPLY = "_R_.dead-letter-";
-
-    private static final byte[] DEAD_LETTER_REPLY_BYTES = DEAD_LETTER_REPLY.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] DEAD_LETTER_REPLY_BYTES =
+            SizeNotice.DEAD_LETTER_REPLY.getBytes(StandardCharsets.US_ASCII);
     private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(StandardCharsets.US_ASCII);
 
     /** That token, and the hashes of a cluster and a server. */

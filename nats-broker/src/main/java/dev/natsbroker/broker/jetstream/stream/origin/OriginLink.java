@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.SizeNotice;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.ServerSubjects;
@@ -58,6 +59,10 @@ abstract class OriginLink {
     private long heardNanos;
     private boolean heard;
     private @Nullable ApiError error;
+
+    /** Why the next message of the origin is not stored. It outlasts the connections that try again. */
+    private @Nullable ApiError obstacle;
+
     private int fails;
     private boolean asked;
     private long askedNanos;
@@ -242,10 +247,38 @@ abstract class OriginLink {
             if (take(message, reply)) {
                 lag = Math.max(0, pending - 1);
                 caughtUpTo(pending);
+                if (obstacle != null) { // saves a GC write barrier
+                    obstacle = null;
+                }
             } else {
                 retry();
             }
+        } else {
+            String reason = SizeNotice.reasonIn(message);
+            if (reason != null) {
+                ApiError tooLarge = JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.toError();
+                stands(new ApiError(tooLarge.code(), tooLarge.errCode(), reason));
+                retry();
+            }
         }
+    }
+
+    /** Reports in the stream's info, and once in the log, why the next message is not stored. */
+    final void stands(ApiError reason) {
+        // A stream that is full, and makes room by and by, would fill the log.
+        if (obstacle == null && isForSize(reason)) {
+            context.services()
+                    .log()
+                    .warn("JetStream: stream '" + context.host().account() + " > "
+                            + context.config().name() + "' waits after message " + originSequence + " of '"
+                            + source.name() + "': " + Subjects.quote(reason.description()));
+        }
+        obstacle = reason;
+    }
+
+    private static boolean isForSize(ApiError reason) {
+        return reason.is(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM)
+                || reason.is(JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
     }
 
     /** Receives the number of messages still pending at the origin. */
@@ -267,6 +300,7 @@ abstract class OriginLink {
             answerStalled(status.stalledReply());
         } else {
             stall.end();
+            obstacle = null; // the message was removed at the origin
         }
     }
 
@@ -361,9 +395,16 @@ abstract class OriginLink {
                 lag,
                 sequence,
                 heard ? now() - heardNanos : -1,
-                stall.isLasting() ? JetStreamError.SOURCE_CONSUMER_STALLED.toError() : error,
+                problem(),
                 source.filterSubject(),
                 source.subjectTransforms());
+    }
+
+    private @Nullable ApiError problem() {
+        if (stall.isLasting()) {
+            return JetStreamError.SOURCE_CONSUMER_STALLED.toError();
+        }
+        return error != null ? error : obstacle;
     }
 
     private Timers timers() {

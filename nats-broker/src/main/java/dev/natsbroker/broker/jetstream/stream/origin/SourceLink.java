@@ -172,6 +172,7 @@ final class SourceLink extends OriginLink {
         }
         if (!store(message, sequence)) {
             originSequence = sequence - 1; // this message has to be redelivered
+            stands(ingest.rejection());
             return false;
         }
         deliverySequence = number;

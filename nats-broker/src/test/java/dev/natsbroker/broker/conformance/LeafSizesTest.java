@@ -1,0 +1,86 @@
+package dev.natsbroker.broker.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Sizes on a leaf node connection whose other side announces no exact limit, as nats-server and 0.4.0 do. */
+class LeafSizesTest {
+    private static final String FULL = "x".repeat(1024);
+
+    @AutoClose
+    private final EmbeddedServer server = EmbeddedServer.start("""
+            max_payload: 1KB
+            leafnodes { listen: "127.0.0.1:-1" }
+            accounts { A { users: [{user: a, password: p}], limits { max_payload: 1KB } } }
+            """);
+
+    @AutoClose
+    private final RawClient client = server.connect("\"user\":\"a\",\"pass\":\"p\",\"headers\":true");
+
+    private LeafPeer join() {
+        return LeafPeer.join(server, "L", ",\"user\":\"a\",\"pass\":\"p\",\"proto\":3");
+    }
+
+    private static String withHeader(String verb, String line, String payload) {
+        String headers = "NATS/1.0\r\n" + line + "\r\n\r\n";
+        return "%s %d %d\r\n%s%s\r\n"
+                .formatted(verb, headers.length(), headers.length() + payload.length(), headers, payload);
+    }
+
+    @Test
+    void shouldAllowOnlyBoundedHeadersOfServersBeyondTheLimit() {
+        client.send("SUB * 1\r\n").expectSilenceUntilPong();
+        try (LeafPeer leaf = join()) {
+            leaf.send("LMSG payload 1025\r\n" + FULL + "x\r\n")
+                    .send(withHeader("HMSG own", "Color: blue", FULL))
+                    .send(withHeader("HMSG unbounded", "Nats-Stream-Source: " + FULL.repeat(9), FULL))
+                    .send(withHeader("HMSG sourced", "Nats-Stream-Source: S 1", FULL))
+                    .sync();
+
+            assertThat(client.readLine()).startsWith("HMSG sourced ");
+        }
+    }
+
+    @Test
+    void shouldReplaceADeliveryBeyondTheLimitByAStatus() {
+        client.send("SUB inbox 1\r\n").expectSilenceUntilPong();
+        try (LeafPeer leaf = join()) {
+            leaf.send("LMSG inbox $JS.ACK.S.C.1.1.1.1.0@jobs 2048\r\n" + FULL + FULL + "\r\n")
+                    .sync();
+
+            assertThat(client.readLine()).startsWith("HMSG inbox ");
+            client.expect("NATS/1.0 413 message of 2048 bytes exceeds the max_payload of 1024");
+        }
+    }
+
+    @Test
+    void shouldForwardAMessageWithoutItsTraceIfThatDoesNotFit() {
+        String trace = "Nats-Trace-Dest: reports";
+        String payload = "x".repeat(1024 - ("NATS/1.0\r\n" + trace + "\r\n\r\n").length());
+        try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {
+            client.send("SUB reports 1\r\n" + withHeader("HPUB a", trace, payload));
+
+            assertThat(client.readLine()).startsWith("MSG reports ");
+            assertThat(client.readLine()).contains("Message delivered without its trace");
+            assertThat(leaf.readUntil(payload)).doesNotContain("Nats-Trace-Hop");
+        }
+    }
+
+    @Test
+    void shouldNotSendAgainWhatTheOtherServerHasClosedTheConnectionFor() {
+        String large = "PUB a 1024\r\n" + FULL + "\r\n";
+        try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {
+            client.send(large).expectSilenceUntilPong();
+            leaf.readUntil(FULL);
+            leaf.send("-ERR 'Maximum Payload Violation'\r\n").hangUp();
+        }
+
+        try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {
+            client.send(large + "PUB a 2\r\nhi\r\n").expectSilenceUntilPong();
+
+            leaf.expectUntilPong("LMSG a 2", "hi");
+        }
+    }
+}
