@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the queues of MQTT sessions from filling their stream, its account or the server, which would stop all publishers. While a quarter of
- * the space is not free, each publish has the longest queues drop some of their oldest messages. Owned by the lane.
+ * the space is not free, each publish has the longest queues drop about twice its size of their oldest messages. Owned by the lane.
  */
 public final class QueueSpace {
     /** What a limit counts. */
@@ -37,8 +37,10 @@ public final class QueueSpace {
     /** The free space that is wanted is this part of the used space. */
     private static final int RESERVE_PART = 3;
 
-    /** A cut takes at least this part of the longest queue, because it looks at all queues. */
-    private static final int CUT_PART = 16;
+    /** A cut looks at all queues, so among many it takes at least a millionth of the longest for each, up to {@link #CUT_MILLIONTHS_MAX}. */
+    private static final long MILLION = 1_000_000;
+
+    private static final long CUT_MILLIONTHS_MAX = 50_000;
 
     /** A stream that uses less than this part of the storage is not why that is full. */
     private static final int NEGLIGIBLE_PART = 16;
@@ -125,7 +127,8 @@ public final class QueueSpace {
             return false;
         }
         long longest = sizes.getMax();
-        long cut = Math.min(longest / 2, Math.max(wanted, longest / CUT_PART));
+        long least = longest * Math.min(all.size(), CUT_MILLIONTHS_MAX) / MILLION;
+        long cut = Math.min(longest / 2, Math.max(2 * wanted, least));
         all.forEach(queue -> queue.cutTo(longest - cut, unit));
         return true;
     }
