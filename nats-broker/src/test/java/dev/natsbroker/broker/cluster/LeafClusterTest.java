@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.cluster.Import.Subjects;
 import dev.natsbroker.broker.cluster.SimulatedClient.Arrival;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -148,6 +149,7 @@ class LeafClusterTest {
                         && !hub.get(0).others().routes(false).isEmpty()
                         && site.stream()
                                 .allMatch(each -> each.others().leafNodes(false).size() == 1));
+        network.pass(Duration.ofSeconds(5));
 
         publishJobs(hub.get(0), subject);
         assertGetJobsOnce(List.of(north));
@@ -157,6 +159,21 @@ class LeafClusterTest {
         publishJobs(hub.get(0), subject);
         assertGetJobsOnce(List.of(north));
         assertGetJobsOnce(List.of(south));
+    }
+
+    @Test
+    void shouldLeaveItToTheOthersUntilARestartedServerHasARoute() {
+        network.heal();
+        SimulatedServer restarted = site.get(2);
+        restarted.stop();
+        site.subList(0, 2).forEach(other -> network.separate(restarted, other));
+        restarted.start();
+        network.await("the hub", () -> restarted.others().leafNodes(false).size() == 1);
+        List<SimulatedClient> services = List.of(serviceAt(site.get(0)), serviceAt(restarted));
+
+        publishJobs(hub.get(0), "charge.card");
+
+        assertGetJobsOnce(services);
     }
 
     private SimulatedClient serviceAt(SimulatedServer server) {

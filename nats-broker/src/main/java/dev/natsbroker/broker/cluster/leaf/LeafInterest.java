@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Announces the interest of an account over a leaf node connection. Owned by the connection's event loop. */
 final class LeafInterest {
+    /** The import group while the cluster's id is not known. It is not announced: beside the cluster's group, it would get each request too. */
+    static final byte[] UNKNOWN_GROUP = {'?', ' '};
+
     private static final Predicate<Subscription> IMPORTS =
             subscription -> subscription.sink().isServiceImport();
 
@@ -123,7 +126,7 @@ final class LeafInterest {
         boolean isDenied = peer.isHub()
                 && !subject.startsWith(LeafNode.LOOP_DETECTION)
                 && !peer.rules().mayAsk(subject);
-        if (isDenied || count == 0 && mapped.contains(key)) {
+        if (isDenied || Arrays.equals(key.queue(), UNKNOWN_GROUP) || count == 0 && mapped.contains(key)) {
             return;
         }
         byte[] queue = key.queue();

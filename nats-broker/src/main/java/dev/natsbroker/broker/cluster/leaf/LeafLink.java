@@ -94,6 +94,9 @@ final class LeafLink implements LinkedSink {
             return null;
         }
         String id = node.nodes.clusterId();
+        if (id == null) {
+            return LeafInterest.UNKNOWN_GROUP;
+        }
         String name = "$IMPORT." + node.cluster() + "." + peer.account().name();
         return (id.isEmpty() ? name : name + '-' + id).getBytes(StandardCharsets.UTF_8);
     }

@@ -65,7 +65,7 @@ public final class LeafNodes implements AutoCloseable {
     private final PeerLimits limits;
     private final Supplier<ConnectionAdmission> admission;
     private final Supplier<@Nullable String> cluster;
-    private final Supplier<String> clusterId;
+    private final Supplier<@Nullable String> clusterId;
     private final JetStreamExtension extension;
     private final LeafRemotes remotes;
     private volatile @Nullable TlsSetup tls;
@@ -88,7 +88,7 @@ public final class LeafNodes implements AutoCloseable {
      * @param self the INFO fields that this server sends to all other servers
      * @param admission supplies the current admission, which is replaced on each change
      * @param cluster the name of this server's cluster; null for a standalone server
-     * @param clusterId distinguishes that cluster from others of its name; may be empty
+     * @param clusterId distinguishes that cluster from others of its name; may be empty, and is null until it is known
      * @throws BindFailedException if the address cannot be listened on
      * @throws IllegalArgumentException if a configured file or key is invalid
      */
@@ -98,7 +98,7 @@ public final class LeafNodes implements AutoCloseable {
             PeerHost host,
             Supplier<ConnectionAdmission> admission,
             Supplier<@Nullable String> cluster,
-            Supplier<String> clusterId,
+            Supplier<@Nullable String> clusterId,
             JetStreamExtension extension) {
         LeafNodeOptions leafs = options.leafNodes();
         this.host = host;
@@ -210,6 +210,7 @@ public final class LeafNodes implements AutoCloseable {
         return Objects.requireNonNullElse(cluster.get(), info.serverName());
     }
 
+    @Nullable
     String clusterId() {
         return clusterId.get();
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster.route;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes a cluster from others of the same name, as sites have that are set up from one template. Each server starts with an id of its
@@ -13,14 +14,28 @@ final class ClusterId {
 
     private volatile String oldest;
     private volatile boolean hasPeerWithout;
+    private volatile boolean awaitsPeer;
 
-    ClusterId(Instant started, String random) {
+    /** @param awaitsPeer whether the server has routes to others, whose id it is about to adopt */
+    ClusterId(Instant started, String random, boolean awaitsPeer) {
+        this.awaitsPeer = awaitsPeer;
         this.oldest = "%012x%s".formatted(started.toEpochMilli(), random);
     }
 
-    /** The id on which the connected servers agree; empty while one of release 0.4.0 or earlier is among them. Any thread. */
+    /**
+     * The id on which the connected servers agree; empty while one of release 0.4.0 or earlier is among them, and null while it awaits its
+     * first peer. Any thread.
+     */
+    @Nullable
     String text() {
+        if (awaitsPeer) {
+            return null;
+        }
         return hasPeerWithout ? "" : oldest;
+    }
+
+    void stopWaiting() {
+        awaitsPeer = false;
     }
 
     /** Returns whether it has adopted the id in the INFO of a peer. */
@@ -39,6 +54,7 @@ final class ClusterId {
                 .map(ClusterPeer::info)
                 .anyMatch(info -> info.is(RouteChecks.IMPORT_GROUP_FIELD)
                         && info.text(FIELD).isEmpty());
+        stopWaiting();
     }
 
     PeerHandshake addTo(PeerHandshake info) {

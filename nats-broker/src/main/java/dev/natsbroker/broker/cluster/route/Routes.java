@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,9 @@ public final class Routes implements AutoCloseable {
     private static final long OTHERS_TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
     /** After this delay, the servers that learned of a new server have connected to it, so it does not dial them simultaneously. */
     private static final long GOSSIP_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long a server that has reached none of its routes takes itself for a part of their cluster. */
+    private static final long FIRST_PEER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String KIND = "Router";
 
@@ -93,7 +97,10 @@ public final class Routes implements AutoCloseable {
         // In a super-cluster, the cluster name defaults to the gateway name by which other clusters know it.
         String configured = cluster.name() == null ? options.gateway().name() : cluster.name();
         this.name = new ClusterName(configured == null ? host.randomName(NAME_LENGTH) : configured, configured == null);
-        this.id = new ClusterId(host.clock().now(), host.randomName(ID_LENGTH));
+        this.id = new ClusterId(
+                host.clock().now(),
+                host.randomName(ID_LENGTH),
+                !cluster.routes().isEmpty());
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
         this.peers = new ClusterPeers(events);
@@ -251,7 +258,7 @@ public final class Routes implements AutoCloseable {
             peers.broadcastExcept(said.serverId(), introduction());
         }
         id.connectedTo(peers.all());
-        if (!id.text().equals(before)) {
+        if (!Objects.equals(id.text(), before)) {
             events.clusterIdChanged();
         }
     }
@@ -357,7 +364,17 @@ public final class Routes implements AutoCloseable {
     public void start() {
         port.accept(socket -> opened(socket, null));
         List<RouteRequest> configured = settings.requests();
-        owner.run(() -> dialers.addConfigured(configured));
+        owner.run(() -> {
+            dialers.addConfigured(configured);
+            owner.timers().after(FIRST_PEER_NANOS, this::stopWaitingForId);
+        });
+    }
+
+    private void stopWaitingForId() {
+        if (id.text() == null) {
+            id.stopWaiting();
+            events.clusterIdChanged();
+        }
     }
 
     /** Skips the current reconnect delays of the configured servers. Any thread. */
@@ -471,8 +488,8 @@ public final class Routes implements AutoCloseable {
         return name.text();
     }
 
-    /** What distinguishes the cluster from others of its name; may be empty. Any thread. */
-    public String clusterId() {
+    /** What distinguishes the cluster from others of its name; see {@link ClusterId#text}. Any thread. */
+    public @Nullable String clusterId() {
         return id.text();
     }
 

@@ -376,7 +376,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         leafNodes.refresh();
     }
 
-    private String clusterId() {
+    private @Nullable String clusterId() {
         return routes == null ? "" : routes.clusterId();
     }
 
