@@ -116,6 +116,7 @@ final class FrameBridge extends ChannelDuplexHandler {
         if (farewell == null && cause instanceof DecoderException) {
             farewell = ClosingFrames.of((DecoderException) cause);
         }
+        deliver(channel); // the frames before a malformed one count, also if they came in the same read
         channel.fireExceptionCaught(cause);
     }
 

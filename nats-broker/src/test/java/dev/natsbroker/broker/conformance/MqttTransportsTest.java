@@ -155,4 +155,18 @@ class MqttTransportsTest extends MqttPortFixture {
         assertThat(connAck(upgrade(), TestConnect.clean("a"))).isEqualTo(5);
         assertThat(connAck(upgrade(), TestConnect.clean("a").login("any", "t"))).isZero();
     }
+
+    /** A text frame, and one with a reserved bit. */
+    @ParameterizedTest
+    @ValueSource(ints = {0x81, 0x92})
+    void shouldPublishWhatCameBeforeAMalformedFrameInOneWrite(int first) {
+        start("", webSocket(""));
+        RawClient subscriber = keep(server.connect()).send("SUB a 1\r\n").expectSilenceUntilPong();
+        WebSocketClient client = upgrade();
+        assertThat(connAck(client, TestConnect.clean("a"))).isZero();
+
+        client.sendBeforeMalformed(new byte[] {0x30, 4, 0, 1, 'a', 'x'}, first);
+
+        assertThat(subscriber.readLine()).matches("H?MSG a 1 .*");
+    }
 }

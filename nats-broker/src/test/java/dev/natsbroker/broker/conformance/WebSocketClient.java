@@ -127,6 +127,16 @@ final class WebSocketClient implements AutoCloseable {
         return sendFrame(first, MASK_BIT, MASK, masked);
     }
 
+    /** Sends a binary frame, and in the same write an empty one that begins with {@code first}. */
+    void sendBeforeMalformed(byte[] payload, int first) {
+        byte[] valid = frame(FINAL | BINARY, payload);
+        byte[] malformed = frame(first, new byte[0]);
+        socket.trySend(ByteBuffer.allocate(valid.length + malformed.length)
+                .put(valid)
+                .put(malformed)
+                .array());
+    }
+
     /** Sends a frame without a mask. */
     WebSocketClient sendUnmasked(int first, byte[] payload) {
         return sendFrame(first, 0, new byte[0], payload);

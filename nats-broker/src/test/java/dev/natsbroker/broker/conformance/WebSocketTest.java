@@ -268,4 +268,37 @@ class WebSocketTest {
                     .matches(answer -> answer.isEmpty() || answer.startsWith("HTTP/1.1 431"));
         }
     }
+
+    /** The first byte of the malformed frame. */
+    @ParameterizedTest
+    @ValueSource(ints = {0x92, 0xc2, 0x83, 0x09, 0x80})
+    void shouldPublishWhatCameBeforeAMalformedFrameInOneWrite(int first) {
+        try (RawClient subscriber = server.connect();
+                WebSocketClient client = WebSocketClient.connect(port())) {
+            subscriber.send("SUB last 1\r\n").expectSilenceUntilPong();
+            client.expectSilenceUntilPong();
+
+            client.sendBeforeMalformed(bytes("PUB last 1\r\na\r\n"), first);
+
+            subscriber.expect("MSG last 1 1\r\na\r\n");
+            client.expectRejected();
+        }
+    }
+
+    @Test
+    void shouldPublishWhatALeafNodeSentBeforeAMalformedFrame() {
+        try (TestServer hub = TestServer.start(CONF, "leafnodes { listen: \"127.0.0.1:-1\" }");
+                RawClient subscriber = hub.connect();
+                WebSocketClient leaf = WebSocketClient.send(
+                        hub.webSocketPort(),
+                        WebSocketClient.upgrade(hub.webSocketPort()).replace("GET /", "GET /leafnode"))) {
+            subscriber.send("SUB last 1\r\n").expectSilenceUntilPong();
+            leaf.send("CONNECT {\"name\":\"leaf\",\"server_id\":\"leaf\"}\r\nLMSG last 1\r\na\r\n");
+            subscriber.expect("MSG last 1 1\r\na\r\n");
+
+            leaf.sendBeforeMalformed(bytes("LMSG last 1\r\nb\r\n"), 0x83);
+
+            subscriber.expect("MSG last 1 1\r\nb\r\n");
+        }
+    }
 }
