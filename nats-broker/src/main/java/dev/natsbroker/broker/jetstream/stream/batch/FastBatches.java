@@ -147,7 +147,7 @@ final class FastBatches {
         long number = reply.number();
         long next = batch.last + 1;
         boolean isAhead = Long.compareUnsigned(number, next) > 0;
-        if (isAhead) {
+        if (number != next) {
             gap(next, number, incoming);
         }
         if (number == next || isAhead && batch.gapOk) {

@@ -89,6 +89,15 @@ class FastBatchTest {
         assertThat(publish("f", 10, "ok", 4, COMMIT_BEFORE)).containsExactly(ack(2, "f", 3));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ok", "fail"})
+    void shouldReportAGapAndEndBatchIfSequenceGoesBack(String mode) {
+        publish("f", 10, mode, 1, START);
+        publish("f", 10, mode, 2, APPEND);
+
+        assertThat(publish("f", 10, mode, 2, APPEND)).containsExactly(gap(3, 2), ack(2, "f", 2));
+    }
+
     @Test
     void shouldTakeUnsignedSequencesExceptTheHighest() {
         publish("f", 1, "ok", 1, START);
