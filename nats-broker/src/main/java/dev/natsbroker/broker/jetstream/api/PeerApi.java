@@ -54,7 +54,7 @@ record PeerApi(ApiContext context, StreamAdmin admin) {
                 moving("ACCOUNT.STREAM.MOVE.*.*", "stream_update_response", this::move),
                 moving(
                         "ACCOUNT.STREAM.CANCEL_MOVE.*.*",
-                        "stream_update_response",
+                        "stream_cancel_move_response",
                         request -> cancelMove(streamOf(request))));
     }
 

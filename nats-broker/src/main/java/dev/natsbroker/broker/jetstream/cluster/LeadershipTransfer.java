@@ -14,6 +14,8 @@ import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -128,10 +130,13 @@ public final class LeadershipTransfer {
                 .thenCompose(done -> awaitSuccessor(streamOwner.membership()));
     }
 
-    /** Transfers the leadership of the meta group. */
+    /** Transfers the leadership of the meta group to the next server by name, so that repeated step-downs reach every server. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
-        return refused(metaMembership.transferLeadership(
-                        choose(metaMembership, metaSuccessors(), wanted).get(0), REQUESTED))
+        String successor = Collections.min(
+                choose(metaMembership, metaSuccessors(), wanted),
+                Comparator.comparing((String server) -> server.compareTo(cluster.self()) < 0)
+                        .thenComparing(server -> server));
+        return refused(metaMembership.transferLeadership(successor, REQUESTED))
                 .thenCompose(done -> awaitSuccessor(metaMembership));
     }
 

@@ -6,6 +6,7 @@ import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -153,7 +154,7 @@ class PeerRequestsTest {
 
         JsonNode answer = system.ok("ACCOUNT.STREAM.CANCEL_MOVE.APP.waiting", "");
 
-        assertThat(answer.path("type").asString()).isEqualTo(TYPES + "stream_update_response");
+        assertThat(answer.path("type").asString()).isEqualTo(TYPES + "stream_cancel_move_response");
         assertThat(codeOf(system.api("ACCOUNT.STREAM.CANCEL_MOVE.APP.waiting", "")))
                 .isEqualTo(10129);
         assertThat(app.serversOf("waiting")).containsExactly("S1");
@@ -196,5 +197,19 @@ class PeerRequestsTest {
         assertThat(refused.at("/error/description").asString()).contains("server tag not unique");
         assertThat(codeOf(app.api("STREAM.PEER.REMOVE.spread", "{'peer':'S1'}")))
                 .isEqualTo(10075);
+    }
+
+    @Test
+    void shouldReachEveryServerByStepDownsOfTheMetaLeader() {
+        Set<String> leaders = new HashSet<>();
+
+        cluster.await("every server as the meta leader", () -> {
+            leaders.add(cluster.page("S1", "/jsz").at("/meta_cluster/leader").asString());
+            if (leaders.containsAll(cluster.names())) {
+                return true;
+            }
+            system.api("META.LEADER.STEPDOWN", "");
+            return false;
+        });
     }
 }
