@@ -226,25 +226,29 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         lane.execute(() -> {
             if (!beating) {
                 beating = true;
-                lane.timers().after(FIRST_BEAT_NANOS, this::beat);
+                beatAfter(FIRST_BEAT_NANOS);
             }
         });
     }
 
-    private void beat() {
+    /** The pause doubles up to the usual one, so that those who watch a cluster form need not wait that long. */
+    private void beatAfter(long pauseNanos) {
+        lane.timers().after(pauseNanos, () -> beat(Math.min(2 * pauseNanos, BEAT_NANOS)));
+    }
+
+    private void beat(long nextPauseNanos) {
         beating = interest.isPresent();
         if (!beating) {
             return;
         }
         publishStats();
-        beats++;
-        if (beats % BEATS_PER_ROUND == 0) {
+        if (nextPauseNanos == BEAT_NANOS && ++beats % BEATS_PER_ROUND == 0) {
             context.view().accounts().all().stream()
                     .filter(account ->
                             account.connections() + account.leafNodes().here() > 0)
                     .forEach(account -> changed(account.name()));
         }
-        lane.timers().after(BEAT_NANOS, this::beat);
+        beatAfter(nextPauseNanos);
     }
 
     /**

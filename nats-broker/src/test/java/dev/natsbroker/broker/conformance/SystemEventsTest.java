@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.conformance.JetStreamWire.Message;
 import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,5 +139,16 @@ class SystemEventsTest {
         server.enterLameDuckMode();
 
         assertThat(operator.next(leaving).json().has("id")).isTrue();
+    }
+
+    @Test
+    @Tag("full")
+    void shouldTellMoreOftenAtFirst() {
+        int figures = operator.listen("$SYS.SERVER.*.STATSZ");
+        Instant first = Instant.parse(next(figures).json().at("/server/time").asString());
+
+        Instant second = Instant.parse(next(figures).json().at("/server/time").asString());
+
+        assertThat(Duration.between(first, second)).isLessThan(Duration.ofSeconds(9));
     }
 }
