@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class AccountSet {
     private final Map<String, TrustedAccount> trusted;
+    private final @Nullable String systemAccount;
     private final VerifiedTokens tokens;
     private final long seconds;
     private final ServerLog log;
@@ -42,8 +43,14 @@ final class AccountSet {
      * @param trusted the accounts by key; those that cannot be used at all are removed
      * @param seconds the time now, since 1970
      */
-    AccountSet(Map<String, TrustedAccount> trusted, VerifiedTokens tokens, long seconds, ServerLog log) {
+    AccountSet(
+            Map<String, TrustedAccount> trusted,
+            @Nullable String systemAccount,
+            VerifiedTokens tokens,
+            long seconds,
+            ServerLog log) {
         this.trusted = trusted;
+        this.systemAccount = systemAccount;
         this.tokens = tokens;
         this.seconds = seconds;
         this.log = log;
@@ -74,7 +81,8 @@ final class AccountSet {
     private boolean read(TrustedAccount account) {
         try {
             AccountRules.requireKept(account.token(), tokens);
-            AccountOptions read = AccountReader.read(account.token());
+            AccountOptions signed = AccountReader.read(account.token());
+            AccountOptions read = account.key().equals(systemAccount) ? SystemExports.addTo(signed) : signed;
             accounts.put(account.key(), withJetStreamUntilExpiry(read, account.token()));
             signedExports.put(account.key(), read.exports());
             return true;

@@ -70,7 +70,7 @@ public record OperatorMode(
                 accounts.put(key, TrustedAccount.of(token, text, strict.contains(token.issuer())));
             }
         });
-        AccountSet set = new AccountSet(accounts, tokens, seconds, log);
+        AccountSet set = new AccountSet(accounts, systemAccount, tokens, seconds, log);
         Map<String, AccountOptions> merged = set.options();
         tokens.endPass();
         if (systemAccount != null) {

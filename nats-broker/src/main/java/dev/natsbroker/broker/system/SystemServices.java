@@ -33,9 +33,11 @@ public final class SystemServices {
     /** The requests that only the requesting client's own server can answer. */
     private static final List<byte[]> USER_INFO = subjectsOf(List.of("USER.INFO"));
 
-    /** The server that gets a subscriber query asks the other servers itself. */
-    private static final List<byte[]> LOCAL_OF_SYSTEM =
-            List.of(USER_INFO.get(0), SubscriberQueries.OF_CLIENTS.getBytes(StandardCharsets.UTF_8));
+    /** The server that gets a subscriber query asks the other servers itself. Accounts can import {@code USER.*.INFO}. */
+    private static final List<byte[]> LOCAL_OF_SYSTEM = List.of(
+            USER_INFO.get(0),
+            (SystemRequest.PREFIX + "USER.*.INFO").getBytes(StandardCharsets.UTF_8),
+            SubscriberQueries.OF_CLIENTS.getBytes(StandardCharsets.UTF_8));
 
     private static final List<String> OF_SERVERS = List.of(
             "IDZ",
