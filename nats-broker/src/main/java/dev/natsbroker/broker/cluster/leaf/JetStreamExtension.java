@@ -107,6 +107,9 @@ public final class JetStreamExtension {
     /** Records the hub's response; returns whether the connection extends JetStream. */
     boolean answered(PeerHandshake hub, Account account, boolean hasAsked) {
         boolean isExtended = hasAsked && hub.is(AGREED);
+        if (!account.isSystem() && hasAsked && !isExtended) {
+            warnOfOtherName(hub, account.name(), hub.text("remote_account"));
+        }
         if (!account.isSystem() || !isWanted()) {
             return isExtended;
         }
@@ -131,6 +134,18 @@ public final class JetStreamExtension {
                             + name);
         }
         return isExtended;
+    }
+
+    /** The servers of a JetStream cluster know an account by its name, so two names are two accounts, each with its own streams. */
+    private void warnOfOtherName(PeerHandshake hub, String here, String atHub) {
+        if (!atHub.isEmpty() && !atHub.equals(here) && hub.text("domain").equals(domain())) {
+            log.warn("JetStream not extended for account " + Subjects.quote(here) + ": hub "
+                    + Subjects.quote(hub.serverName())
+                    + " binds its remote to account " + Subjects.quote(atHub)
+                    + ", whose streams its clients do not see. Add an account "
+                    + Subjects.quote(atHub)
+                    + " with JetStream to this server, and move the users and the remote to it");
+        }
     }
 
     // ---- the hub ----

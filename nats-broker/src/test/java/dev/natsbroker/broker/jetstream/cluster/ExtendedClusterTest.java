@@ -38,7 +38,11 @@ class ExtendedClusterTest {
 
     /** @param jetStream further keys of its block */
     private NatsBroker startLeafNode(String name, String hub, String jetStream, String more) {
-        return cluster.startWith(name, """
+        return cluster.startWith(name, leafNode(name, hub, jetStream, more));
+    }
+
+    private String leafNode(String name, String hub, String jetStream, String more) {
+        return """
                 server_name: %1$s
                 listen: "127.0.0.1:-1"
                 http: "127.0.0.1:-1"
@@ -58,7 +62,7 @@ class ExtendedClusterTest {
                         cluster.storeOf(name),
                         jetStream,
                         cluster.server(hub).leafNodeUri().getPort(),
-                        more));
+                        more);
     }
 
     private void startLeafCluster(String jetStream) {
@@ -207,5 +211,37 @@ class ExtendedClusterTest {
         cluster.await(
                 "the refusal",
                 () -> cluster.log().stream().anyMatch(line -> line.contains("that this server may join")));
+    }
+
+    @Test
+    void shouldJoinWithAnotherNameOfTheSystemAccount() {
+        cluster.startWith(
+                "L1", leafNode("L1", "S1", "extension_hint: will_extend", "").replace("SYS", "EDGE_SYS"));
+        awaitHealthy("L1");
+        ClusterClient atHub = cluster.connect("S3");
+        ClusterClient atEdge = cluster.connect("L1");
+
+        cluster.await(
+                "a place at the edge",
+                () -> codeOf(atHub.api("STREAM.CREATE.edge", config("edge", 1, "'placement':{'cluster':'L1'}"))) == 0);
+        cluster.await(
+                "a stream at the hub",
+                () -> codeOf(atEdge.api("STREAM.CREATE.hub", config("hub", 1, "'placement':{'cluster':'C1'}"))) == 0);
+        atHub.publish("edge", 1, 2);
+        atEdge.publish("hub", 1, 2);
+
+        assertThat(atEdge.contents("edge")).isEqualTo(atHub.contents("hub")).hasSize(2);
+    }
+
+    @Test
+    void shouldSayWhatToAddIfAnAccountHasAnotherNameAtTheHub() {
+        cluster.startWith(
+                "L1", leafNode("L1", "S1", "extension_hint: will_extend", "").replace("APP", "SHOP"));
+
+        cluster.await(
+                "the warning",
+                () -> cluster.log().stream()
+                        .anyMatch(line -> line.contains("JetStream not extended for account \"SHOP\"")
+                                && line.contains("Add an account \"APP\"")));
     }
 }
