@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.findings.UnclusteredJetStream;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ClientAddresses;
 import java.util.List;
@@ -31,6 +32,10 @@ final class StartBanner {
             log.warn("Feature flags without effect: " + String.join(", ", unsupported));
         }
         options.warnings().forEach(log::warn);
+        UnclusteredJetStream alone = UnclusteredJetStream.of(options);
+        if (alone != null) {
+            log.error("JetStream is not clustered. " + alone.cause() + ' ' + alone.remedy());
+        }
         if (options.process().configFile() != null) {
             log.info("Using configuration file: " + options.process().configFile() + " ("
                     + options.process().configDigest() + ")");

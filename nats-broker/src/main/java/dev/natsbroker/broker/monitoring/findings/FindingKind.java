@@ -11,6 +11,7 @@ public enum FindingKind {
     GATEWAY_MISSING("servers"),
     HUB_MISSING("servers"),
     SERVER_SLOW("servers"),
+    JETSTREAM_NOT_CLUSTERED("servers"),
     META_NO_LEADER("servers"),
     META_NOT_CURRENT("servers"),
     STORE_FAILED("servers"),

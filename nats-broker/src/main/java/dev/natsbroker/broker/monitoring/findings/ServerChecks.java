@@ -2,6 +2,7 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.ServersView;
 
 /** Checks the process, and the limits of connections. */
 record ServerChecks(Inspection inspection) {
@@ -23,6 +24,7 @@ record ServerChecks(Inspection inspection) {
                     .because(memory + '.')
                     .remedy("Give it more memory, or lower max_memory_store and max_pending, and restart it."));
         }
+        unclustered(view);
         connections(
                 inspection.server(),
                 view.clients().openCount(),
@@ -32,6 +34,21 @@ record ServerChecks(Inspection inspection) {
                     Affected.account(account.name()),
                     account.connections() + account.elsewhere().total(),
                     account.limits().maxConnections());
+        }
+    }
+
+    /** A problem if servers are missing, because those with JetStream are rejected. */
+    private void unclustered(BrokerView view) {
+        UnclusteredJetStream alone = UnclusteredJetStream.of(view.options());
+        ServersView servers = view.servers();
+        if (alone != null && servers != null) {
+            FindingSeverity severity =
+                    servers.missingServers().isEmpty() ? FindingSeverity.WARNING : FindingSeverity.PROBLEM;
+            inspection.add(inspection
+                    .server()
+                    .finding(severity, FindingKind.JETSTREAM_NOT_CLUSTERED, "runs JetStream apart from its cluster")
+                    .because(alone.cause())
+                    .remedy(alone.remedy()));
         }
     }
 

@@ -1,0 +1,36 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A server that has routes or gateways, and lacks what a JetStream cluster needs. */
+@Tag("full")
+class UnclusteredJetStreamTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            cluster { name: C, listen: "127.0.0.1:-1" }                                   | server_name
+            gateway { name: C, listen: "127.0.0.1:-1" }                                   | server_name
+            cluster { name: C, listen: "127.0.0.1:-1" }, server_name: S, no_sys_acc: true | system account
+            """)
+    void shouldStartAndSaySoInItsLogAndFindings(String conf, String missing, @TempDir Path folder) {
+        try (ReplicatedCluster cluster = new ReplicatedCluster(folder)) {
+            cluster.startWith("S", """
+                    listen: "127.0.0.1:-1"
+                    http: "127.0.0.1:-1"
+                    jetstream { store_dir: '%s' }
+                    %s
+                    """.formatted(cluster.storeOf("S"), conf));
+
+            assertThat(cluster.log())
+                    .anyMatch(line -> line.contains("JetStream is not clustered. This server has no " + missing));
+            assertThat(cluster.page("S", "/findingsz").toString())
+                    .contains("jetstream_not_clustered", "has no " + missing);
+        }
+    }
+}
