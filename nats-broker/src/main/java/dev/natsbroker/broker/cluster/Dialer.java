@@ -56,7 +56,7 @@ public final class Dialer {
     private final RandomGenerator random;
     private final Target target;
     private final long reconnectNanos;
-    private final boolean hasBackoff;
+    private boolean hasBackoff;
     private int attempts;
     private boolean isBusy;
     /** The timer of the next attempt, if one is scheduled. */
@@ -160,5 +160,10 @@ public final class Dialer {
     /** Stops dialing permanently. */
     public void stop() {
         isStopped = true;
+    }
+
+    /** Sets whether the delay doubles with each failed attempt. */
+    public void useBackoff(boolean isUsed) {
+        hasBackoff = isUsed;
     }
 }

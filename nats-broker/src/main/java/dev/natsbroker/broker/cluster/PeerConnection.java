@@ -42,7 +42,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final String kind;
     private final PeerHost host;
     private final InterestBudget interestBudget;
-    private final PeerLimits limits;
+    private PeerLimits limits;
     private final Inbound inbound;
     private final PeerDecoder decoder;
     private final DecoderState decoderState = new DecoderState();
@@ -246,6 +246,12 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     public void pong() {
         liveness.pong();
         compression.measured();
+    }
+
+    /** Applies the write deadline of a reload at once, and its PING interval after the next PING. */
+    public void reloadLimits(PeerLimits changed) {
+        limits = changed;
+        link.limits(changed.link());
     }
 
     @Override

@@ -71,7 +71,7 @@ public record BrokerOptions(
     /** The default name of the system account. */
     public static final String DEFAULT_SYSTEM_ACCOUNT = "$SYS";
 
-    private static final Duration DEFAULT_AUTH_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration DEFAULT_AUTH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * Copies the collections, and completes the values with those of the other components.

@@ -23,15 +23,17 @@ public final class ClusterKeys {
 
     public static final Option<@Nullable String> NAME = BLOCK.optional(
                     OptionType.TEXT.inFile(entry -> ListenerKeys.name(entry, "cluster")), "name")
+            .reloads()
+            .reloadText("yes; [restart](#validating-and-reloading) with a JetStream cluster")
             .doc(
                     "cluster name, without spaces; without a port, the name of a [fleet](clustering.md#fleets) of leaf nodes",
                     "adopted from other servers");
     public static final Option<String> HOST = ListenerKeys.host(BLOCK, OptionType.STRING);
     public static final Option<Integer> PORT = ListenerKeys.port(BLOCK, HOST, "route port");
     public static final Option<@Nullable String> ADVERTISE =
-            BLOCK.text("advertise", "cluster_advertise").doc("`host[:port]` advertised to other servers");
+            BLOCK.text("advertise", "cluster_advertise").reloads().doc("`host[:port]` advertised to other servers");
     public static final Option<Boolean> NO_ADVERTISE =
-            BLOCK.flag("no_advertise").doc("whether to stop advertising the cluster's servers to clients");
+            BLOCK.flag("no_advertise").reloads().doc("whether to stop advertising the cluster's servers to clients");
     public static final Option<List<ServerUrl>> ROUTES = BLOCK.option(
                     OptionType.custom(List.class, entry -> ListenerKeys.urls(entry, "route")),
                     List.<ServerUrl>of(),
@@ -49,6 +51,7 @@ public final class ClusterKeys {
             .doc("password of routes");
     public static final Option<@Nullable Duration> TIMEOUT = LOGIN.optional(OptionType.TIMEOUT, "timeout")
             .property("auth-timeout")
+            .reloads("cluster authorization timeout")
             .doc("authentication timeout", "2 s, or 10 s without a user");
     public static final Option<@Nullable TlsOptions> TLS = BLOCK.optional(ListenerKeys.TLS_FOR_SERVERS, "tls")
             .reloadsSilently()
@@ -81,6 +84,7 @@ public final class ClusterKeys {
     public static final Option<SubjectRules> EXPORTS =
             BLOCK.derived(SubjectRules.allowAll(), "permissions.export").reloads("cluster permissions");
     public static final Option<Integer> POOL_SIZE = BLOCK.number(ClusterOptions.DEFAULT_POOL_SIZE, "pool_size")
+            .reloads()
             .doc("pooled routes to each server, shared by the accounts; -1 for a single route");
     public static final Option<List<String>> ACCOUNTS = BLOCK.option(OptionType.STRINGS, List.of(), "accounts")
             .reloads("cluster accounts")
@@ -89,17 +93,20 @@ public final class ClusterKeys {
                     BLOCK, CompressionMode.ACCEPT, CompressionMode.S2_FAST)
             .reloads("cluster compression");
     public static final Option<Integer> CONNECT_RETRIES = BLOCK.number(0, "connect_retries")
+            .reloads()
             .doc("retries for a discovered route; configured routes are retried forever", "`120`");
     public static final Option<Boolean> CONNECT_BACKOFF =
-            BLOCK.flag("connect_backoff").doc("whether to increase the delay between connection attempts");
+            BLOCK.flag("connect_backoff").reloads().doc("whether to increase the delay between connection attempts");
     public static final Option<@Nullable Duration> PING_INTERVAL = BLOCK.optional(OptionType.DURATION, "ping_interval")
+            .reloads()
             .doc("interval between PINGs", "as for clients, at most 30 s");
     public static final Option<Integer> PING_MAX =
-            BLOCK.number(0, "ping_max").doc("unanswered PINGs before a route is stale", "as for clients");
+            BLOCK.number(0, "ping_max").reloads().doc("unanswered PINGs before a route is stale", "as for clients");
     public static final Option<@Nullable Duration> WRITE_DEADLINE =
-            BLOCK.optional(OptionType.DURATION, "write_deadline").doc("timeout of a write", "as for clients");
+            BLOCK.optional(OptionType.DURATION, "write_deadline").reloads().doc("timeout of a write", "as for clients");
     public static final Option<WriteTimeoutPolicy> WRITE_TIMEOUT = BLOCK.option(
                     ListenerKeys.WRITE_TIMEOUT, WriteTimeoutPolicy.DEFAULT, "write_timeout")
+            .reloadsSilently()
             .doc(
                     "action when the write deadline passes; routes always retry, so `close` is [without effect](#accepted-without-effect)");
 

@@ -58,6 +58,7 @@ public final class OperatorKeys {
                 .doc(
                         "`MEMORY`, `URL(https://…/)`, or a block. With the types `full` and `cache`, the server can start without the system account's JWT and fetch it from other servers",
                         "the `account_server_url` of the only operator if nothing is preloaded, else `MEMORY`")
+                .reloadText("[restart](#validating-and-reloading), except for a new URL")
                 .readBy(OperatorKeys::resolver);
     }
 
@@ -66,12 +67,12 @@ public final class OperatorKeys {
     static final Option<ResolverLimits> RESOLVER_LIMITS =
             TOP.derived(ResolverLimits.DEFAULTS, "resolver.limits").fixed("AccountResolverLimits");
     static final Option<@Nullable URI> ACCOUNT_URL =
-            TOP.<@Nullable URI>derived(null, "resolver.url").fixed("AccountURLResolver");
+            TOP.<@Nullable URI>derived(null, "resolver.url").reloads("account resolver URL");
     static final Option<Boolean> ASKS_SERVERS =
             TOP.derived(false, "resolver.cache").fixed("AccountCacheResolver");
     public static final Option<@Nullable TlsOptions> RESOLVER_TLS = TOP.optional(
                     ListenerKeys.TLS_FOR_REMOTES, "resolver_tls")
-            .fixed("AccountResolverTLSConfig")
+            .reloads("account resolver TLS")
             .doc("a [`tls` block](#tls) for the `URL` resolver");
     public static final Option<Set<String>> PINNED_ACCOUNTS = TOP.option(
                     OptionType.parsed(List.class, OperatorKeys::pinnedAccounts),

@@ -40,6 +40,7 @@ final class OptionsComparison {
     OptionsDifference compare() {
         Declarations.all().stream()
                 .filter(this::matters)
+                .filter(option -> !EffectiveValues.areEqual(option, running, wanted))
                 .sorted(Comparator.comparingInt(OptionsComparison::rank))
                 .forEach(this::compare);
         return new OptionsDifference(changes.reloaded(), changes.refused());
@@ -55,8 +56,6 @@ final class OptionsComparison {
         return switch (option.key()) {
             case "port" -> wanted.listen().port() != ListenOptions.RANDOM_PORT;
             case "no_auth_user" -> !noAuthUserGoesWithItsUser();
-            case "system_account" ->
-                wanted.systemAccount() != null || !BrokerOptions.DEFAULT_SYSTEM_ACCOUNT.equals(running.systemAccount());
             case "jetstream.enabled", "jetstream.extension_hint" ->
                 true; // the hint affects leaf nodes without JetStream
             default ->

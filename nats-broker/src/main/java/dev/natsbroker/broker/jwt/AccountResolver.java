@@ -33,11 +33,11 @@ public final class AccountResolver {
     /** How resolved accounts are applied. */
     private record Renewal(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {}
 
-    private final AccountSource source;
     private final @Nullable AccountCache cache;
     private final ServerLog log;
     private final Map<String, String> found = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TokenAuthenticator>> searches = new ConcurrentHashMap<>();
+    private volatile AccountSource source;
     private volatile boolean isOpen;
     private volatile @Nullable Renewal renewal;
     private volatile @Nullable StoredAccounts folder;
@@ -73,6 +73,26 @@ public final class AccountResolver {
     public static AccountResolver asCache(
             ScatterGather surveys, Duration timeout, ResolverLimits limits, BrokerClock clock, ServerLog log) {
         return new AccountResolver(new ServerLookup(surveys, timeout), new AccountCache(limits, clock), log);
+    }
+
+    /**
+     * Checks that another web server responds. The parameters are those of {@link #atUrl}.
+     *
+     * @return the action that fetches from there from then on
+     * @throws IllegalArgumentException if it does not respond
+     */
+    public Runnable prepareUrl(URI url, HttpClient.Builder http, Duration timeout) {
+        AccountSource next = new AccountUrl(url, http, timeout);
+        try {
+            next.open(null).join();
+        } catch (CompletionException e) {
+            throw unreachable(next, e);
+        }
+        return () -> source = next;
+    }
+
+    private static IllegalArgumentException unreachable(AccountSource source, CompletionException failure) {
+        return new IllegalArgumentException("could not fetch <\"" + source + "\">: " + reason(failure), failure);
     }
 
     /** Stores resolved accounts in a directory from now on, as far as it accepts them, instead of in memory. */
@@ -156,7 +176,7 @@ public final class AccountResolver {
                 }
             }
         } catch (CompletionException e) {
-            throw new IllegalArgumentException("could not fetch <\"" + source + "\">: " + reason(e), e);
+            throw unreachable(source, e);
         }
         isOpen = true;
     }

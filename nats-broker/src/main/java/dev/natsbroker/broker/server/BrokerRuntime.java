@@ -33,6 +33,7 @@ import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -192,8 +193,23 @@ public final class BrokerRuntime {
 
     /** Applies what differs from the current options; see {@link Service#prepareReload}. */
     public void reload(BrokerOptions given) {
-        locked(() -> apply(given));
+        locked(() -> applyAndWarn(given));
         auth.lookUpAgain();
+    }
+
+    private void applyAndWarn(BrokerOptions given) {
+        ReloadedOptions reloaded = new ReloadedOptions(state, given);
+        if (!reloaded.deferred().isEmpty()) {
+            check(given, server.environment()); // the next start must not fail on what is accepted now
+        }
+        List<String> known = state.options().warnings();
+        apply(reloaded.options());
+        state.options().warnings().stream()
+                .filter(warning -> !known.contains(warning))
+                .forEach(server.log()::warn);
+        for (String option : reloaded.deferred()) {
+            server.log().warn("The change of " + option + " is not in effect yet: restart the server to apply it");
+        }
     }
 
     private void reloadAccounts() {

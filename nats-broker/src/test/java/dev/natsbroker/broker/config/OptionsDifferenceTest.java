@@ -146,8 +146,6 @@ class OptionsDifferenceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            cluster { port: 5, pool_size: %s }                        | Cluster: field "pool_size": old=1, new=2
-            cluster { port: 5, ping_interval: '%ss' }                 | Cluster: field "ping_interval": old=1s, new=2s
             gateway { name: g%s, port: 5 }                            | Gateway: field "name": old=g1, new=g2
             leafnodes { port: %s }                                    | LeafNode: field "port": old=1, new=2
             mqtt { port: %s }                                         | MQTT: field "port": old=1, new=2
@@ -156,7 +154,6 @@ class OptionsDifferenceTest {
             leafnodes { authorization { user: u, password: secret%s } } | LeafNode: field "authorization.users": RESTART
             websocket { authorization { token: secret%s } }           | Websocket: field "authorization": RESTART
             mqtt { authorization { token: secret%s } }                | MQTT: field "authorization": RESTART
-            resolver: 'URL(https://u:secret%s@h/)'                    | AccountURLResolver: RESTART
             """)
     void shouldNameTheOptionOfABlockAndShowNoSecret(String conf, String expected) {
         assertThat(between(conf.formatted(1), conf.formatted(2)).refused())

@@ -129,8 +129,12 @@ class AccountUrlTest {
     }
 
     private TestServer start(int timeoutSeconds, String... more) {
-        return TestServer.start(
-                String.join("\n", more),
+        return TestServer.start(String.join("\n", more), conf(timeoutSeconds));
+    }
+
+    private String conf(int timeoutSeconds) {
+        return String.join(
+                "\n",
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
                 "authorization { timeout: " + timeoutSeconds + " }",
@@ -366,6 +370,32 @@ class AccountUrlTest {
             client.send("SUB reports 1\r\nHPUB x" + TraceClient.body("traceparent: 00-4bf9-00f0-01"));
 
             assertThat(client.readLine()).startsWith("MSG reports 1 ");
+        }
+    }
+
+    @Test
+    void shouldFetchFromAnotherUrlAfterAReload() {
+        List<String> moved = new CopyOnWriteArrayList<>();
+        web.createContext("/new/", exchange -> {
+            moved.add(exchange.getRequestURI().getPath());
+            answer(exchange);
+        });
+        try (TestServer server = start()) {
+            server.reload(conf(20).replace("/jwt)", "/new)"));
+
+            assertThat(canLogIn(server, EXPORTER)).isTrue();
+            assertThat(moved).contains("/new/" + EXPORTER.publicKey());
+        }
+    }
+
+    @Test
+    void shouldKeepItsUrlIfTheNewOneDoesNotAnswerOrTheTypeChanges() {
+        try (TestServer server = EmbeddedServer.start(conf(20))) {
+            assertThatThrownBy(() -> server.reload(conf(20).replace("/jwt)", "/none)")))
+                    .hasMessageContaining("could not fetch");
+            server.reload(conf(20).replaceFirst("resolver: .*", "resolver { type: cache }"));
+
+            assertThat(canLogIn(server, EXPORTER)).isTrue();
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
@@ -99,6 +100,12 @@ final class ClusterPeers {
                 .filter(route -> route.request() == null
                         && login.rejectsCertificate(route.connection().tls()))
                 .forEach(route -> route.connection().requestClose(CloseReason.AUTHENTICATION_FAILURE));
+    }
+
+    void reloadLimits(PeerLimits limits) {
+        routes.stream()
+                .map(Route::connection)
+                .forEach(connection -> connection.loop().run(() -> connection.reloadLimits(limits)));
     }
 
     void closeAll(CloseReason reason) {

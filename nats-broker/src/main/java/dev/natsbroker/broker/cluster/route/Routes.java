@@ -348,6 +348,9 @@ public final class Routes implements AutoCloseable {
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
             agreeOnId(said);
+            if (!said.cluster().isEmpty()) {
+                takeOver(ClusterName.of(said));
+            }
             peers.publishUrls();
         } else if (!isStopped
                 && !said.serverId().isEmpty()
@@ -402,7 +405,7 @@ public final class Routes implements AutoCloseable {
     // ---- external changes ----
 
     /**
-     * Loads the reloadable settings: the configured routes, credentials, permissions, certificates, compression and pinned accounts.
+     * Loads the settings of a reload, which may change all but the listen address.
      *
      * @return the action that applies them
      */
@@ -419,14 +422,34 @@ public final class Routes implements AutoCloseable {
         host.reloadCompression(KIND);
         info.updateAndGet(said -> said.withChangesOf(before.info(), changed.info()));
         owner.run(() -> {
+            rename(changed.options().name());
+            peers.reloadLimits(changed.limits());
+            dialers.matching(dialer -> dialer.request().isConfigured())
+                    .forEach(dialer ->
+                            dialer.dialer().useBackoff(changed.options().connectBackoff()));
+            if (changed.options().noAdvertise() != before.options().noAdvertise()) {
+                peers.publishUrls();
+            }
             dialers.retainConfigured(configured).forEach(this::disconnect);
             dialers.addConfigured(configured);
             pins.reloaded(before.pinnedAccounts(), changed.pinnedAccounts(), introduction());
             peers.closeRejectedBy(changed.login());
             if (changed.changesRightsOf(before)) {
                 peers.closeAll(CloseReason.AUTHENTICATION_EXPIRED);
+            } else if (changed.options().poolSize() != before.options().poolSize()) {
+                peers.closeAll(CloseReason.CLIENT_CLOSED); // the pool is agreed on when two servers connect
             }
         });
+    }
+
+    /** Open routes stay, so that a cluster is renamed by reloading one server after the other. */
+    private void rename(@Nullable String configured) {
+        if (configured != null && !name.equals(new ClusterName(configured, false))) {
+            name = new ClusterName(configured, false);
+            host.log().info("Cluster name updated to " + configured);
+            peers.broadcast(introduction());
+            events.clusterNamed(configured);
+        }
     }
 
     private void disconnect(RouteDialer dialer) {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthService implements Service {
     private final LoginServices logins;
     private final Disk disk;
+    private final BrokerClock clock;
     private final Runnable reloadAccounts;
     private final AccountRenewal renewal;
     private volatile ServerConfiguration inForce;
@@ -33,6 +35,7 @@ public final class AuthService implements Service {
         this.inForce = initial;
         this.logins = logins;
         this.disk = environment.disk();
+        this.clock = environment.clock();
         this.reloadAccounts = reloadAccounts;
         this.renewal = new AccountRenewal(environment, control, reloadAccounts);
         AccountResolver resolver = logins.resolver();
@@ -81,7 +84,9 @@ public final class AuthService implements Service {
 
     @Override
     public Runnable prepareReload(ServerConfiguration next) {
+        Runnable resolverChange = logins.prepareResolver(inForce.options(), next.options(), clock);
         return () -> {
+            resolverChange.run();
             inForce = next;
             scheduleRenewal();
         };

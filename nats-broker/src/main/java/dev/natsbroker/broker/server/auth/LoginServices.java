@@ -105,6 +105,23 @@ public record LoginServices(
         return tls == null ? HttpClient.newBuilder() : new TlsDialer(tls, clock).httpClient();
     }
 
+    /**
+     * Returns the action that applies another URL of the resolver, or other TLS settings for it.
+     *
+     * @throws IllegalArgumentException if the web server does not respond
+     */
+    Runnable prepareResolver(BrokerOptions running, BrokerOptions next, BrokerClock clock) {
+        OperatorOptions before = running.authorization().operator();
+        OperatorOptions after = next.authorization().operator();
+        URI url = after.accountUrl();
+        if (resolver == null
+                || url == null
+                || url.equals(before.accountUrl()) && Objects.equals(before.resolverTls(), after.resolverTls())) {
+            return () -> {};
+        }
+        return resolver.prepareUrl(url, resolverClient(after, clock), timeout(next));
+    }
+
     /** Lets auth callouts and resolvers send their requests. */
     public void connect(ServerContext server) {
         requests.connect(server.view().accounts(), server.control(), timeout(server.options()));

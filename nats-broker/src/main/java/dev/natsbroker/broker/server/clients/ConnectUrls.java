@@ -18,7 +18,7 @@ public final class ConnectUrls {
      * @param webSocket of the WebSocket ports
      */
     public record Addresses(List<String> standard, List<String> webSocket) {
-        static final Addresses NONE = new Addresses(List.of(), List.of());
+        public static final Addresses NONE = new Addresses(List.of(), List.of());
 
         private List<String> of(ConnectionType type) {
             return type == ConnectionType.WEBSOCKET ? webSocket : standard;
@@ -47,9 +47,10 @@ public final class ConnectUrls {
         return own;
     }
 
-    /** Stops listing this server. */
-    public void withdrawOwn() {
+    /** Stops listing this server, and returns no addresses. */
+    public Addresses withdrawOwn() {
         own = Addresses.NONE;
+        return own;
     }
 
     /** Lists the other servers; returns whether that is a change. */

@@ -163,11 +163,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public void start() {
         BrokerOptions options = broker.options();
         if (routes != null) {
-            if (!options.cluster().noAdvertise()) {
-                ConnectUrls.Addresses own = clients.urls().advertiseOwn(broker);
-                routes.inform(
-                        info -> info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
-            }
+            advertise(routes);
             if (!options.leafNodes().noAdvertise()) { // nats-server accepts exactly one
                 routes.inform(info -> info.with(
                         "leafnode_urls", ownLeafNodeUrls().stream().limit(1).toList()));
@@ -190,6 +186,15 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         leafNodes.start(ownLeafNodeUrls());
     }
 
+    /** Tells clients and other servers where clients reach this server, or withdraws that. */
+    private void advertise(Routes opened) {
+        ConnectUrls urls = clients.urls();
+        ConnectUrls.Addresses own = broker.options().cluster().noAdvertise() || broker.isLameDuck()
+                ? urls.withdrawOwn()
+                : urls.advertiseOwn(broker);
+        opened.inform(info -> info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
+    }
+
     private List<String> ownLeafNodeUrls() {
         LeafNodeOptions options = broker.options().leafNodes();
         InetSocketAddress address = leafNodeAddress();
@@ -201,6 +206,15 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         BrokerOptions options = next.options();
         List<Runnable> changes = new ArrayList<>();
         if (routes != null) {
+            BrokerOptions before = broker.options();
+            if (options.cluster().noAdvertise() != before.cluster().noAdvertise()
+                    || !Objects.equals(
+                            options.identity().clientAdvertise(),
+                            before.identity().clientAdvertise())) {
+                Routes opened = routes;
+                changes.add(() -> advertise(opened));
+                changes.add(clients::announce);
+            }
             changes.add(routes.prepare(options));
         }
         if (gateways != null) {
@@ -285,8 +299,10 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public void clientUrlsChanged(List<String> urls, List<String> webSocketUrls) {
-        if (!broker.options().cluster().noAdvertise()
-                && clients.urls().advertiseOthers(new ConnectUrls.Addresses(urls, webSocketUrls))) {
+        ConnectUrls.Addresses others = broker.options().cluster().noAdvertise()
+                ? ConnectUrls.Addresses.NONE
+                : new ConnectUrls.Addresses(urls, webSocketUrls);
+        if (clients.urls().advertiseOthers(others)) {
             clients.announce();
         }
         if (!broker.options().leafNodes().noAdvertise()) {
