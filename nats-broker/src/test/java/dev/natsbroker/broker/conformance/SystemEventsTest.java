@@ -147,8 +147,10 @@ class SystemEventsTest {
         int figures = operator.listen("$SYS.SERVER.*.STATSZ");
         Instant first = Instant.parse(next(figures).json().at("/server/time").asString());
 
-        Instant second = Instant.parse(next(figures).json().at("/server/time").asString());
+        next(figures);
+        next(figures);
+        Instant fourth = Instant.parse(next(figures).json().at("/server/time").asString());
 
-        assertThat(Duration.between(first, second)).isLessThan(Duration.ofSeconds(9));
+        assertThat(Duration.between(first, fourth)).isLessThan(Duration.ofSeconds(20));
     }
 }
