@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.transport;
 
-import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.text.GoQuote;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -45,8 +45,8 @@ final class CertificateProblems {
     /** The problem, followed by what identifies the certificate. Its names are the peer's choice, so they are quoted. */
     static String naming(X509Certificate certificate, String problem) {
         return problem + " (certificate "
-                + Subjects.quote(certificate.getSubjectX500Principal().getName()) + ", serial number "
+                + GoQuote.quote(certificate.getSubjectX500Principal().getName()) + ", serial number "
                 + certificate.getSerialNumber().toString(16) + ", issued by "
-                + Subjects.quote(certificate.getIssuerX500Principal().getName()) + ")";
+                + GoQuote.quote(certificate.getIssuerX500Principal().getName()) + ")";
     }
 }

@@ -74,7 +74,7 @@ final class PackageTable {
                 "subject",
                 "config",
                 "runtime");
-        row("transport", "connection", "link", "auth", "protocol", "config", "runtime");
+        row("transport", "connection", "link", "auth", "protocol", "config", "runtime", "text");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
         row("mqtt.packet");
         row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");
