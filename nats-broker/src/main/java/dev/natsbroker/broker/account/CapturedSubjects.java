@@ -1,99 +1,115 @@
 package dev.natsbroker.broker.account;
 
-import dev.natsbroker.broker.subject.SubjectIndex;
+import dev.natsbroker.broker.subject.ConcurrentFilters;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * The subjects of an account's streams, on whichever server of the JetStream cluster they run, and of its service imports. A stream that records
- * all subjects or inboxes is left out: it is meant to get what is sent to others. Thread-safe.
+ * all subjects or inboxes does not count as capturing: it is meant to get what is sent to others. Thread-safe; only changes take a lock.
  */
 public final class CapturedSubjects {
-    /** No stream has this name. */
-    private static final String IMPORTS = "";
-
     private static final byte[] INBOXES = "_INBOX".getBytes(StandardCharsets.US_ASCII);
 
-    private record Registered(List<String> subjects, List<SubjectIndex.Entry<String>> entries) {}
+    private record OfStream(List<String> subjects, boolean allowsSchedules) {
+        static final OfStream NONE = new OfStream(List.of(), false);
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final SubjectIndex<String> index = new SubjectIndex<>();
-    private final Map<String, Registered> byOwner = new HashMap<>();
+        Stream<byte[]> all() {
+            return subjects.stream().map(subject -> subject.getBytes(StandardCharsets.UTF_8));
+        }
 
-    /** Replaces the subjects of a stream; none if it was deleted. */
-    public void ofStream(String name, List<String> subjects) {
-        replace(name, subjects);
-    }
+        Stream<byte[]> capturing() {
+            return all().filter(CapturedSubjects::isCapturing);
+        }
 
-    /** Replaces the subjects of all service imports. */
-    public void ofImports(List<String> subjects) {
-        replace(IMPORTS, subjects);
-    }
-
-    private void replace(String owner, List<String> subjects) {
-        lock.lock();
-        try {
-            Registered before = byOwner.getOrDefault(owner, new Registered(List.of(), List.of()));
-            if (before.subjects.equals(subjects)) {
-                return;
-            }
-            before.entries.forEach(index::remove);
-            if (subjects.isEmpty()) {
-                byOwner.remove(owner);
-            } else {
-                byOwner.put(owner, new Registered(subjects, insert(owner, subjects)));
-            }
-        } finally {
-            lock.unlock();
+        Stream<byte[]> scheduling() {
+            return allowsSchedules ? all() : Stream.empty();
         }
     }
 
-    private List<SubjectIndex.Entry<String>> insert(String owner, List<String> subjects) {
-        return subjects.stream()
-                .filter(subject -> !subject.equals(">"))
-                .map(subject -> subject.getBytes(StandardCharsets.UTF_8))
-                .filter(subject -> !isOfInboxes(subject, 0, subject.length))
-                .map(subject -> index.insert(subject, null, owner))
-                .toList();
+    private final ReentrantLock changing = new ReentrantLock();
+    private final Map<String, OfStream> byStream = new HashMap<>();
+    private final ConcurrentFilters ofStreams = new ConcurrentFilters();
+    private final ConcurrentFilters ofSchedules = new ConcurrentFilters();
+    private volatile ConcurrentFilters ofImports = new ConcurrentFilters();
+    private volatile List<ImportedService> imports = List.of();
+    private volatile boolean isPartial;
+
+    /** Replaces the subjects of a stream; none if it was deleted. */
+    public void ofStream(String name, List<String> subjects, boolean allowsSchedules) {
+        OfStream now = new OfStream(subjects, allowsSchedules);
+        changing.lock();
+        try {
+            OfStream before = byStream.getOrDefault(name, OfStream.NONE);
+            if (!now.equals(before)) {
+                // In this order, readers never miss a subject that stays.
+                now.capturing().forEach(ofStreams::add);
+                now.scheduling().forEach(ofSchedules::add);
+                before.capturing().forEach(ofStreams::remove);
+                before.scheduling().forEach(ofSchedules::remove);
+                byStream.compute(name, (key, old) -> subjects.isEmpty() ? null : now);
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Replaces all service imports. */
+    public void ofImports(List<ImportedService> services) {
+        ConcurrentFilters filters = new ConcurrentFilters();
+        services.stream()
+                .map(ImportedService::filter)
+                .filter(CapturedSubjects::isCapturing)
+                .forEach(filters::add);
+        imports = List.copyOf(services);
+        ofImports = filters;
+    }
+
+    /** Sets whether messages can reach streams that this server does not know. */
+    public void partial(boolean partial) {
+        this.isPartial = partial;
+    }
+
+    boolean isPartial() {
+        return isPartial;
+    }
+
+    List<ImportedService> imports() {
+        return imports;
     }
 
     /** Whether a stream or an import gets a message with this subject. Allocates nothing. */
     public boolean match(byte[] subject, int offset, int length) {
-        if (isOfInboxes(subject, offset, length)) {
-            return false;
-        }
-        lock.lock();
-        try {
-            return index.hasInterest(subject, offset, length);
-        } finally {
-            lock.unlock();
-        }
+        return !isOfInboxes(subject, offset, length)
+                && (ofStreams.match(subject, offset, length) || ofImports.match(subject, offset, length));
+    }
+
+    boolean isImported(byte[] subject, int offset, int length) {
+        return ofImports.match(subject, offset, length);
+    }
+
+    /** Whether a stream that allows schedules gets a message with this subject. Allocates nothing. */
+    boolean takeSchedules(byte[] subject, int offset, int length) {
+        return ofSchedules.match(subject, offset, length);
     }
 
     /** Whether a stream or an import gets any message that matches the valid {@code filter}. */
     public boolean overlap(byte[] filter) {
-        return !ownersOf(filter).isEmpty();
+        return ofStreams.overlap(filter) || ofImports.overlap(filter);
     }
 
     /** Like {@link #overlap}, without the imports. */
     public boolean streamsOverlap(byte[] filter) {
-        return ownersOf(filter).stream().anyMatch(owner -> !owner.equals(IMPORTS));
+        return ofStreams.overlap(filter);
     }
 
-    private List<String> ownersOf(byte[] filter) {
-        List<String> owners = new ArrayList<>();
-        lock.lock();
-        try {
-            index.forEachOverlapping(filter, entry -> owners.add(entry.value()));
-        } finally {
-            lock.unlock();
-        }
-        return owners;
+    private static boolean isCapturing(byte[] filter) {
+        return !(filter.length == 1 && filter[0] == '>') && !isOfInboxes(filter, 0, filter.length);
     }
 
     private static boolean isOfInboxes(byte[] subject, int offset, int length) {

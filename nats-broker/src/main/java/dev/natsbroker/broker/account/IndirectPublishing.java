@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.message.HeaderLines;
+import dev.natsbroker.broker.auth.PermissionsHeader;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndirectPublishing {
     private static final byte[] INBOX = "_INBOX.".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] SCHEDULE_TARGET = "Nats-Schedule-Target:".getBytes(StandardCharsets.US_ASCII);
 
     private IndirectPublishing() {}
 
@@ -66,7 +65,7 @@ public final class IndirectPublishing {
         if (isDenied) {
             return Arrays.copyOfRange(reply, offset, offset + length);
         }
-        return deniedScheduleTarget(leafNode, message);
+        return ScheduleTargets.deniedForLeafNode(leafNode, account, message);
     }
 
     private static boolean isAnsweredByServer(Message request, Account account) {
@@ -74,28 +73,6 @@ public final class IndirectPublishing {
         int offset = request.subjectOffset();
         int length = request.subjectLength();
         return isReserved(subject, offset, length) || account.captured().match(subject, offset, length);
-    }
-
-    /**
-     * A target of the message's schedule to which the user may not publish; null if there is none, and then it allocates nothing. Every mention
-     * of the header counts, because a server on the way may repair the lines of a malformed block.
-     */
-    public static byte @Nullable [] deniedScheduleTarget(Permissions user, Message message) {
-        byte[] bytes = message.buffer();
-        int end = message.bodyOffset() + message.headersLength();
-        for (int at = message.bodyOffset(); at < end - SCHEDULE_TARGET.length; at++) {
-            if (bytes[at] == 'N' && Subjects.equal(SCHEDULE_TARGET, 0, bytes, at, SCHEDULE_TARGET.length)) {
-                int start = at + SCHEDULE_TARGET.length;
-                int stop = HeaderLines.lineEnd(bytes, start, end);
-                while (start < stop && bytes[start] == ' ') {
-                    start++;
-                }
-                if (start < stop && !user.mayPublish(bytes, start, stop - start)) {
-                    return Arrays.copyOfRange(bytes, start, stop);
-                }
-            }
-        }
-        return null;
     }
 
     /**
@@ -122,9 +99,19 @@ public final class IndirectPublishing {
      * so only a stream that would store their messages needs a permission.
      */
     public static boolean allowsOrigin(Permissions user, Account account, byte[] filter) {
-        return user.mayPublishToAll(filter)
-                || (!ServerSubjects.isOfStore(filter, 0, filter.length)
-                        && !account.captured().streamsOverlap(filter));
+        return user.mayPublishToAll(filter) || !isStored(account, filter);
+    }
+
+    /** Whether a stream captures any subject of a valid filter, or may do so once it has been created. */
+    public static boolean isStored(Account account, byte[] filter) {
+        return ServerSubjects.isOfStore(filter, 0, filter.length)
+                || account.captured().streamsOverlap(filter);
+    }
+
+    /** A request as it enters the exporter's account. The permissions that it carries are about the importer's subjects, and do not apply there. */
+    public static Message imported(Message request, Account importer, Account exporter) {
+        // A server without JetStream reaches the account's own streams by way of the system account.
+        return exporter == importer || exporter.isSystem() ? request : PermissionsHeader.removeFrom(request);
     }
 
     private static boolean isReserved(byte[] subject, int offset, int length) {

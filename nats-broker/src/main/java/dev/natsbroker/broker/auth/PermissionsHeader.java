@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.message.HeaderEdit;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.subject.ServerSubjects;
@@ -33,6 +34,9 @@ public enum PermissionsHeader {
     private static final List<String> ALL = List.of(">");
     private static final String NOTHING = ";>;;>";
 
+    private static final HeaderEdit REMOVAL =
+            HeaderEdit.removing(HeaderGuard.of(CLIENT.headerName).and(LEAF_NODE.headerName));
+
     private final String headerName;
 
     PermissionsHeader(String headerName) {
@@ -58,6 +62,13 @@ public enum PermissionsHeader {
         }
         Message whole = with(message, valueOf(permissions.options()));
         return whole.bodyLength() <= sizeMax ? whole : with(message, NOTHING);
+    }
+
+    /** Returns a copy without these headers if {@link #addTo} may have added one, and otherwise the message itself. */
+    public static Message removeFrom(Message message) {
+        return ServerSubjects.namesSubjects(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                ? REMOVAL.applyIfClaimed(message)
+                : message;
     }
 
     private Message with(Message message, String value) {

@@ -34,10 +34,23 @@ public final class ApiGuard {
         return false;
     }
 
-    private void refused(byte[] subject, int offset, int length) {
+    /** Reports a schedule that was dropped, because the account that has sent it does not import its target. */
+    void refusedSchedule(String importer, byte[] target) {
+        if (isWarningDue()) {
+            log.warn("JetStream: nothing is published to " + Subjects.quote(target) + " for account '" + account
+                    + "': a schedule from account '" + importer
+                    + "' is dropped, because that does not import the target; export and import it as a service");
+        }
+    }
+
+    private boolean isWarningDue() {
         long now = clock.nanoTime();
         long warned = warnedNanos.get();
-        if (now - warned >= QUIET_NANOS && warnedNanos.compareAndSet(warned, now)) {
+        return now - warned >= QUIET_NANOS && warnedNanos.compareAndSet(warned, now);
+    }
+
+    private void refused(byte[] subject, int offset, int length) {
+        if (isWarningDue()) {
             log.warn("JetStream: nothing is published to " + Subjects.quote(subject, offset, length) + " for account '"
                     + account + "', because the server does not use its API for a user;"
                     + " change the republish destination, deliver subject or reply subject that leads there");

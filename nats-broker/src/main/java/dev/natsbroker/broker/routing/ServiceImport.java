@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.IndirectPublishing;
+import dev.natsbroker.broker.account.ScheduleTargets;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.FastBatchSubject;
@@ -97,9 +99,15 @@ public final class ServiceImport implements AccountBridge {
         if (request.isIndirect() && !guard.admits(subject, 0, length)) {
             return 0;
         }
+        byte[] target = ScheduleTargets.notImported(importer, exporter, request, subject, length);
+        if (target != null) {
+            guard.refusedSchedule(importer.name(), target);
+            return 0;
+        }
+        Message imported = IndirectPublishing.imported(request, importer, exporter);
         return trace == null
-                ? send(request, subject, length, router, null)
-                : sendTraced(request, Arrays.copyOf(subject, length), router, trace);
+                ? send(imported, subject, length, router, null)
+                : sendTraced(imported, Arrays.copyOf(subject, length), router, trace);
     }
 
     private int sendTraced(Message request, byte[] subject, Router router, Trace trace) {

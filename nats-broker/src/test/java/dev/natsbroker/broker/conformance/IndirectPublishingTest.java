@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +30,7 @@ class IndirectPublishingTest {
             accounts {
               A {
                 jetstream: enabled
-                exports: [{service: "$JS.API.>"}]
+                exports: [{service: "$JS.API.>"}, {service: "TEAM.c.>"}, {stream: "deliver.C.>"}, {stream: "$JS.ACME.DELIVER.>"}]
                 imports: [{service: {account: B, subject: "$JS.API.>"}, to: "other.API.>"}]
                 users: [
                   {user: owner, password: p}
@@ -44,6 +46,19 @@ class IndirectPublishingTest {
                 exports: [{service: "$JS.API.>"}]
                 imports: [{service: {account: A, subject: "$JS.API.>"}, to: "a.API.>"}]
                 users: [{user: b, password: p}]
+              }
+              C {
+                jetstream: enabled
+                imports: [
+                  {service: {account: A, subject: "$JS.API.>"}, to: "$JS.a.API.>"}
+                  {service: {account: A, subject: "TEAM.c.>"}, to: "a.>"}
+                  {stream: {account: A, subject: "deliver.C.>"}, to: "in.>"}
+                  {stream: {account: A, subject: "$JS.ACME.DELIVER.>"}}
+                ]
+                users: [
+                  {user: c, password: p}
+                  {user: reader, password: p, permissions: {publish: ["$JS.a.API.CONSUMER.>", "a.own.>"], subscribe: ["_INBOX.>", "in.>"]}}
+                ]
               }
             }
             """;
@@ -277,8 +292,125 @@ class IndirectPublishingTest {
         }
     }
 
+    private void allowSchedules() {
+        assertThat(update(owner, team("'allow_msg_schedules':true"))).isEmpty();
+    }
+
+    private static String[] schedule(String target) {
+        return new String[] {"Nats-Schedule: @hourly", "Nats-Schedule-Target: " + target};
+    }
+
+    @Test
+    void shouldLetAClientForwardTheHeadersOfASchedule() {
+        allowSchedules();
+        owner.api("STREAM.DELETE.SHARED", "");
+        int forwarded = owner.listen("SHARED.x");
+
+        team.post("SHARED.x", "copy", schedule("ORDERS.new"));
+
+        assertThat(owner.next(forwarded).payload()).isEqualTo("copy");
+    }
+
+    @Test
+    void shouldLetALeafNodeDeliverAScheduleButNotPublishIt() {
+        allowSchedules();
+        owner.api("STREAM.DELETE.SHARED", "");
+        int delivered = owner.listen("SHARED.x");
+        String block = "NATS/1.0\r\n" + String.join("\r\n", schedule("ORDERS.x")) + "\r\n\r\n";
+        String rest = " " + block.length() + ' ' + block.length() + "\r\n" + block + "\r\n";
+        int published = owner.listen("TEAM.s");
+        try (LeafPeer leaf = LeafPeer.join(server, "L", ",\"user\":\"team\",\"pass\":\"p\"")) {
+            leaf.send("HMSG TEAM.s" + rest).send("HMSG SHARED.x $JS.ACK.S.c.1.1.1.1.0" + rest);
+
+            assertThat(owner.next(delivered).headers()).contains("ORDERS.x");
+            owner.expectNothing(published);
+        }
+    }
+
+    @Test
+    void shouldKeepTheSchedulesOfAnImporterToWhatItImports() throws InterruptedException {
+        allowSchedules();
+        try (JetStreamWire importer = connect("c");
+                TraceClient reader = new TraceClient(server, "reader")) {
+            importer.post("a.s", "", schedule("TEAM.x"));
+            expectWarningAbout("TEAM.x");
+            assertThat(importer.publish("a.s", "", schedule("TEAM.c.x"))).contains("\"seq\":1");
+
+            assertThat(reader.publish("a.own.s", schedule("TEAM.c.x")))
+                    .containsExactly("-ERR 'Permissions Violation for Publish to \"TEAM.c.x\"'");
+            assertThat(reader.publish("a.own.s", schedule("TEAM.c.own.x"))).isEmpty();
+            assertThat(importer.publish("a.x", "")).contains("\"seq\":3");
+        }
+    }
+
+    @Test
+    void shouldDeliverToARestrictedUserOfAnotherAccount() {
+        owner.publish("ORDERS.new", "one");
+        try (JetStreamWire reader = connect("reader")) {
+            int delivered = reader.listen("in.x");
+
+            assertThat(errorOf(reader.ask("$JS.a.API.CONSUMER.CREATE.ORDERS", push("deliver.C.x"))))
+                    .isEmpty();
+
+            assertThat(reader.next(delivered).payload()).isEqualTo("one");
+            assertThat(errorOf(reader.ask("$JS.a.API.CONSUMER.CREATE.ORDERS", push("TEAM.x"))))
+                    .contains("must be set by a user of the stream's account");
+        }
+    }
+
+    private static String push(String subject) {
+        return "{'stream_name':'ORDERS','config':{'deliver_subject':'" + subject + "'}}";
+    }
+
+    @Test
+    void shouldNotTakeARestrictedUserForOneOfAnotherAccount() {
+        String body = Place.PUSH.body.formatted("secret.x");
+
+        assertThat(errorOf(team.ask(Place.PUSH.subject, body, "Nats-Request-Info: {\"acc\":\"B\"}")))
+                .contains("needs the permission");
+    }
+
+    @Test
+    void shouldRefuseAnotherAccountOnlyTheDeliverSubjectsOfApisAndStreams() {
+        try (JetStreamWire importer = connect("c")) {
+            Predicate<String> isAccepted =
+                    subject -> errorOf(importer.ask("$JS.a.API.CONSUMER.CREATE.ORDERS", push(subject)))
+                            .isEmpty();
+
+            assertThat(List.of("$JS.ACME.DELIVER.x", "other.API.x")).allMatch(isAccepted);
+            assertThat(List.of(DELETE, "$KV.later.key", "TEAM.x")).noneMatch(isAccepted);
+        }
+    }
+
+    @Test
+    void shouldMirrorAnotherAccountWithADeliverPrefix() {
+        owner.publish("ORDERS.new", "one");
+        try (JetStreamWire importer = connect("c")) {
+            importer.api(
+                    "STREAM.CREATE.M",
+                    "{'name':'M','storage':'memory','mirror':{'name':'ORDERS','external':{'api':'$JS.a.API','deliver':'$JS.ACME.DELIVER'}}}");
+            server.advance(Duration.ofSeconds(1));
+
+            Await.until(
+                    "the message is mirrored",
+                    () -> importer.state("M").path("messages").asInt() == 1);
+        }
+    }
+
+    @Test
+    void shouldLetARestrictedLeafNodeMirrorWithADeliverPrefix() {
+        String config = JetStreamWire.quoted(Place.PUSH.body.formatted("$JS.site.DELIVER.M.x"));
+        int answers = owner.listen("_INBOX.leaf");
+        try (LeafPeer leaf = LeafPeer.join(server, "L", ",\"user\":\"team\",\"pass\":\"p\"")) {
+            leaf.send("LMSG " + Place.PUSH.subject + " _INBOX.leaf " + config.length() + "\r\n" + config + "\r\n");
+
+            assertThat(errorOf(owner.next(answers))).isEmpty();
+        }
+    }
+
     @Test
     void shouldCheckTheTargetOfASchedule() {
+        allowSchedules();
         try (TraceClient client = new TraceClient(server, "team")) {
             assertThat(client.publish("TEAM.s", "Nats-Schedule: @hourly", "Nats-Schedule-Target: ORDERS.new"))
                     .containsExactly("-ERR 'Permissions Violation for Publish to \"ORDERS.new\"'");

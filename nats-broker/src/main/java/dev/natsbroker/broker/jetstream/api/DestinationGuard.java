@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ record DestinationGuard(ApiRequest request) {
 
     /** Where the mirrors, sources and MQTT sessions of other servers and accounts have their messages delivered. */
     private static final List<String> SERVER_INBOXES = List.of("$JS.M.", "$JS.S.", "$MQTT.sub.");
+
+    /** The same with a deliver prefix below {@code $JS}, which a leaf node may subscribe to but need not publish to. */
+    private static final Pattern PREFIXED_INBOX = Pattern.compile("\\$JS\\..+\\.[MS]\\.[^.]+");
 
     /** @param before null if there is no such stream */
     void admit(StreamConfig stream, @Nullable StreamConfig before) {
@@ -121,7 +125,7 @@ record DestinationGuard(ApiRequest request) {
             return;
         }
         byte[] bytes = filter.getBytes(StandardCharsets.UTF_8);
-        boolean isServerInbox = what.equals(DELIVER) && SERVER_INBOXES.stream().anyMatch(filter::startsWith);
+        boolean isServerInbox = what.equals(DELIVER) && isServerInbox(filter, bytes);
         Stream<Permissions> senders = isServerInbox ? permissions(PermissionsHeader.CLIENT) : senders();
         if (!senders.allMatch(sender -> IndirectPublishing.allowsDestination(sender, account(), bytes))) {
             throw rejection(
@@ -131,12 +135,22 @@ record DestinationGuard(ApiRequest request) {
                             ? "needs the permission to publish there, because a stream or a service can receive it"
                             : "needs the permission to publish or to subscribe there");
         }
-        if (!isServerInbox && isOfOtherAccount() && IndirectPublishing.isTakenByServer(account(), bytes)) {
+        // The deliveries to another account may well leave by a service import, or below $JS.
+        boolean isTaken = what.equals(DELIVER)
+                ? IndirectPublishing.isStored(account(), bytes)
+                : IndirectPublishing.isTakenByServer(account(), bytes);
+        if (!isServerInbox && isOfOtherAccount() && isTaken) {
             throw rejection(
                     what,
                     filter,
                     "must be set by a user of the stream's account, because a stream or a service can receive it");
         }
+    }
+
+    private boolean isServerInbox(String subject, byte[] bytes) {
+        return SERVER_INBOXES.stream().anyMatch(subject::startsWith)
+                || (PREFIXED_INBOX.matcher(subject).matches()
+                        && !account().captured().overlap(bytes));
     }
 
     private void requireOrigin(String filter) {

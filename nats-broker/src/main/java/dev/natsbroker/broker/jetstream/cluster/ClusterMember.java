@@ -234,7 +234,8 @@ public final class ClusterMember implements MetaGroup.Listener {
                     .captured()
                     .ofStream(
                             key.name(),
-                            stream == null ? List.of() : stream.config().subjects());
+                            stream == null ? List.of() : stream.config().subjects(),
+                            stream != null && stream.config().allowMsgSchedules());
         }
     }
 

@@ -237,15 +237,15 @@ public final class JetStreamAccount {
     }
 
     /** In a cluster, the catalog tells the account the subjects of all streams instead. */
-    void captures(String stream, List<String> subjects) {
+    void captures(String stream, List<String> subjects, boolean allowsSchedules) {
         if (!context.isClustered()) {
-            account.captured().ofStream(stream, subjects);
+            account.captured().ofStream(stream, subjects, allowsSchedules);
         }
     }
 
     void register(StreamEntry entry) {
         streams.put(entry.name(), entry);
-        captures(entry.name(), entry.config().subjects());
+        captures(entry.name(), entry.config().subjects(), entry.config().allowMsgSchedules());
         reserve(entry.config(), 0);
     }
 
@@ -312,7 +312,7 @@ public final class JetStreamAccount {
 
     void forget(StreamEntry entry) {
         if (streams.remove(entry.name(), entry)) {
-            captures(entry.name(), List.of());
+            captures(entry.name(), List.of(), false);
             reserve(entry.config().toBuilder().maxBytes(0).build(), AccountResources.reservationOf(entry.config()));
         }
     }

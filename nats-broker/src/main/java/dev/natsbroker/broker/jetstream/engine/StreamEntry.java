@@ -77,7 +77,7 @@ public final class StreamEntry {
     void config(StreamConfig decided) {
         this.subjects = SubjectSet.of(decided.subjects());
         this.config = decided;
-        account.captures(name, decided.subjects());
+        account.captures(name, decided.subjects(), decided.allowMsgSchedules());
     }
 
     /** Whether the creation of the stream has failed. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server.accounts;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.account.ImportedService;
 import dev.natsbroker.broker.account.ImportedStreams;
 import dev.natsbroker.broker.account.StreamImport;
 import dev.natsbroker.broker.cluster.Hashes;
@@ -27,7 +28,6 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.subject.SubjectPairing;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,6 +98,13 @@ final class Sharing {
                             account.exports().stream().anyMatch(export -> export.latency() != null)));
         }
         shareJetStreamOfOthers(options);
+        boolean hasUnknownStreams = !options.leafNodes().remotes().isEmpty() || usesJetStreamOfOthers(options);
+        accounts.all().forEach(account -> account.captured().partial(hasUnknownStreams));
+    }
+
+    private static boolean usesJetStreamOfOthers(BrokerOptions options) {
+        return !options.jetStream().enabled()
+                && (options.cluster().enabled() || options.gateway().enabled());
     }
 
     /**
@@ -106,8 +113,7 @@ final class Sharing {
      */
     private void shareJetStreamOfOthers(BrokerOptions options) {
         Account system = accounts.systemAccount();
-        boolean isAlone = !options.cluster().enabled() && !options.gateway().enabled();
-        if (system == null || isAlone || options.jetStream().enabled()) {
+        if (system == null || !usesJetStreamOfOthers(options)) {
             return;
         }
         jetStreamOfOthers.keySet().retainAll(accounts.all());
@@ -142,6 +148,7 @@ final class Sharing {
         }
         List<StreamImport> streams = new ArrayList<>();
         List<Subscription> services = new ArrayList<>();
+        List<ImportedService> captured = new ArrayList<>();
         for (int i = 0; i < exports.size(); i++) {
             ImportOptions imported = options.imports().get(i);
             Account exporter = accounts.require(imported.account());
@@ -151,12 +158,10 @@ final class Sharing {
                         new StreamImport(exporter, subjects, accounts.require(account.name()), imported.allowTrace()));
             } else if (exporter != account || !imported.subject().equals(imported.localSubject())) {
                 services.add(service(account, exporter, imported, exports.get(i), subjects.reversed()));
+                captured.add(new ImportedService(exporter, subjects));
             }
         }
-        account.captured()
-                .ofImports(services.stream()
-                        .map(service -> new String(service.subject(), StandardCharsets.UTF_8))
-                        .toList());
+        account.captured().ofImports(captured);
         services.forEach(account.interest()::add);
         account.interest().importStreams(streams.isEmpty() ? null : new ImportedStreams(streams));
         if (before != null) {
