@@ -40,8 +40,8 @@ final class LocalStreamOwner extends StreamOwner {
     }
 
     @Override
-    CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean isDeleted) {
-        return cluster.hosting().delete(copy, isDeleted);
+    CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean livesOn) {
+        return cluster.hosting().delete(copy, livesOn);
     }
 
     @Override

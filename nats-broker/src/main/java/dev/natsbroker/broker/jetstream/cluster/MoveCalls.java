@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.move.ErasureWatch;
 import dev.natsbroker.broker.jetstream.move.GapPage;
 import dev.natsbroker.broker.jetstream.move.LastPage;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
@@ -53,8 +54,9 @@ record MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups group
             new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
 
     void start(MoveDecisions decisions) {
-        cluster.answer(MESSAGES, request -> read(request.stage, copy -> MessagePage.read(copy.store(), request.from)));
-        cluster.answer(GAPS, request -> read(request.stage, copy -> GapPage.read(copy.store(), request.from)));
+        ErasureWatch erasures = new ErasureWatch();
+        cluster.answer(MESSAGES, request -> readMessages(request, erasures));
+        cluster.answer(GAPS, request -> readGaps(request, erasures));
         cluster.answer(LAST, request -> read(request.stage, LastPage::read));
         cluster.answer(FREEZE, this::freeze);
         cluster.answer(SURVEY, this::survey);
@@ -68,6 +70,25 @@ record MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups group
         cluster.answer(RESTART, decisions::restart);
         cluster.answer(END_EXPORT, decisions::endExport);
         cluster.answer(UNFREEZE, decisions::unfreeze);
+    }
+
+    private CompletableFuture<byte[]> readMessages(PageRequest request, ErasureWatch erasures) {
+        long target = targetOf(request.stage);
+        return read(request.stage, copy -> {
+            erasures.reads(copy.store(), target, request.from);
+            return MessagePage.read(copy.store(), request.from);
+        });
+    }
+
+    private CompletableFuture<GapPage> readGaps(PageRequest request, ErasureWatch erasures) {
+        long target = targetOf(request.stage);
+        return read(
+                request.stage,
+                copy -> GapPage.read(copy.store(), request.from, erasures.mayHaveErased(copy.store(), target)));
+    }
+
+    private long targetOf(MoveDecisions.Stage stage) {
+        return Objects.requireNonNull(cluster.requireAt(stage).move()).target().copy();
     }
 
     /** The move may be canceled before the stream has stopped. */

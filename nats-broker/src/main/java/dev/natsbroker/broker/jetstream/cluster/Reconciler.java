@@ -243,7 +243,7 @@ final class Reconciler {
                         && (stream == null
                                 || stream.assignments().stream()
                                         .noneMatch(assignment -> assignment.copy() == number))) {
-                    return cluster.onControl(streamOwner.drop(catalog.revision(), number, copy, true))
+                    return cluster.onControl(streamOwner.drop(catalog.revision(), number, copy, stream != null))
                             .thenRun(() -> streamOwner.remove(copy));
                 }
             }

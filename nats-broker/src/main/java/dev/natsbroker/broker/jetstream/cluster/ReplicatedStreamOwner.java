@@ -106,8 +106,8 @@ final class ReplicatedStreamOwner extends StreamOwner {
     }
 
     @Override
-    CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean isDeleted) {
-        return lead.drop(revision, number, isDeleted);
+    CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean livesOn) {
+        return lead.drop(revision, number, livesOn);
     }
 
     @Override

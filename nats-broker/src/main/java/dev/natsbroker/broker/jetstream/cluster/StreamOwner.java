@@ -100,8 +100,8 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
     /** Creates an empty copy. */
     abstract CompletableFuture<StreamReplica> create(long revision, long number, StreamDefinition definition);
 
-    /** Deletes a copy; see {@link StreamReplica#close}. */
-    abstract CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean isDeleted);
+    /** Deletes a copy. If its stream {@code livesOn} elsewhere, the log forgets its entries, because it would not learn of later erasures. */
+    abstract CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean livesOn);
 
     /** Starts {@code work} on behalf of this catalog revision. */
     abstract <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work);

@@ -125,14 +125,15 @@ public final class StreamHosting {
         return StreamReplica.ofStopped(stores, restored);
     }
 
-    /** Deletes a stream that this server holds alone; see {@link StreamReplica#close}. */
-    public CompletableFuture<Boolean> delete(StreamReplica copy, boolean isDeleted) {
+    /** Deletes a stream that this server holds alone; {@code livesOn} if it has another copy. */
+    public CompletableFuture<Boolean> delete(StreamReplica copy, boolean livesOn) {
         StreamStorage storage = copy.storage();
         return storage.lane().lane().ask(() -> {
-            copy.close(isDeleted);
+            copy.close(true);
             storage.delete();
-            // The stream may live on elsewhere, and this journal would not learn of its erasures.
-            storage.lane().local().commands().eraseEntries();
+            if (livesOn) { // this journal would not learn of its erasures
+                storage.lane().local().commands().eraseEntries();
+            }
             storage.lane().streams().decrementAndGet();
             return true;
         });

@@ -25,7 +25,10 @@ final class Block {
     static final byte DROP = -2;
     /** The leader acts on the revision of the catalog with that number: no later leader may act on an older one. */
     static final byte FENCE = -3;
-    /** A no-op whose commit confirms the leadership. */
+    /**
+     * A no-op whose commit confirms the leadership. With the number of a store, it says that the {@link #DROP} which follows ends the stream;
+     * up to 0.4.0 that has no effect.
+     */
     static final byte PROBE = -4;
 
     /** Creates the store with that number from what each replica has exported from another group; the bytes are a {@link StoreImports.Entry}. */

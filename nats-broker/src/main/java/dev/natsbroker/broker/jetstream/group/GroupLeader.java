@@ -94,10 +94,10 @@ public final class GroupLeader {
         });
     }
 
-    /** Drops a store; see {@link StreamReplica#close}. */
-    public CompletableFuture<Boolean> drop(long revision, long number, boolean isDeleted) {
+    /** Drops a store; {@code livesOn} if its stream has another copy. */
+    public CompletableFuture<Boolean> drop(long revision, long number, boolean livesOn) {
         return act(revision, () -> {
-            stores.drop(number, isDeleted);
+            stores.drop(number, livesOn);
             return stores.committed();
         });
     }

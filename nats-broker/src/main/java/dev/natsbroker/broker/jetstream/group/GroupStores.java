@@ -64,6 +64,10 @@ final class GroupStores implements BlockLog.Listener {
 
     private final Set<CompletableFuture<?>> creating = new HashSet<>();
     private long fence;
+
+    /** The store that is about to be dropped because its stream was deleted; 0 if none. */
+    private long ending;
+
     private int newStores;
     /** An interrupted checkpoint has left stores that hold the log up to here. */
     private long highestStored;
@@ -234,7 +238,8 @@ final class GroupStores implements BlockLog.Listener {
     /** Returns the member that it has changed, which the next entry probably changes too. */
     private @Nullable Member applyEntry(Block entry, @Nullable Member previous) {
         switch (entry.type()) {
-            case Block.CREATE, Block.IMPORT, Block.PROBE -> {}
+            case Block.CREATE, Block.IMPORT -> {}
+            case Block.PROBE -> ending = entry.asset();
             case Block.DROP -> remove(entry.asset(), false, entry.length() > 0);
             case Block.FENCE -> fence = entry.asset();
             default -> {
@@ -303,11 +308,15 @@ final class GroupStores implements BlockLog.Listener {
     }
 
     /** Drops a store and logs that. */
-    void drop(long number, boolean isDeleted) {
+    void drop(long number, boolean livesOn) {
+        if (!livesOn) {
+            ending = number;
+            log.append(number, Block.PROBE, NOTHING, 0, 0);
+        }
         StreamReplica copy = copy(number);
         boolean isFormerCopy = copy != null && host.isFormer(copy);
         byte[] bytes = isFormerCopy ? FORMER_COPY : NOTHING;
-        remove(number, isDeleted, isFormerCopy);
+        remove(number, true, isFormerCopy);
         log.append(number, Block.DROP, bytes, 0, bytes.length);
     }
 
@@ -316,7 +325,9 @@ final class GroupStores implements BlockLog.Listener {
         if (member != null) {
             member.copy.close(isDeleted);
             dropped.add(new Dropped(member.store, isFormerCopy));
-            replica.eraseLog(); // the stream may live on elsewhere, and this log would not learn of its erasures
+            if (number != ending) { // the stream may live on elsewhere, and this log would not learn of its erasures
+                replica.eraseLog();
+            }
             replica.requestCheckpoint();
         }
     }

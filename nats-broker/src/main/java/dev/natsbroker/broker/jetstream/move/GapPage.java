@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.move;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sequences deleted from a store that its copy may still have. Written and applied on the lanes of the stores.
@@ -10,31 +11,33 @@ import java.util.stream.LongStream;
  * @param first everything before this sequence is deleted
  * @param bounds the first and the last sequence of each later gap
  * @param next where the next page begins; 0 if this is the last one
+ * @param hasErased whether the store may have erased a message since the move began; null if sent by a release up to 0.4.0
  */
-public record GapPage(long first, long[] bounds, long next) {
+public record GapPage(
+        long first, long[] bounds, long next, @Nullable Boolean hasErased) {
 
     private static final int GAPS_MAX = 8 << 10;
     private static final int REMOVALS_MAX = 8 << 10;
     private static final byte[] EVERYTHING = {'>'};
 
     /** The page that begins at a sequence. */
-    public static GapPage read(StreamStore store, long from) {
+    public static GapPage read(StreamStore store, long from, boolean hasErased) {
         LongStream.Builder bounds = LongStream.builder();
         long next =
                 store.deleted(from, GAPS_MAX, (start, end) -> bounds.add(start).add(end));
-        return new GapPage(store.firstSequence(), bounds.build().toArray(), next);
+        return new GapPage(store.firstSequence(), bounds.build().toArray(), next, hasErased);
     }
 
     /**
      * Removes the messages, or some of them if they are many; returns where to continue, 0 at the end.
      *
-     * @param mayBeErased whether the source may have erased some of them. It does not record which, so all are erased here
+     * @param mayErase whether this copy erases what the source may have erased. That does not record which, so it is all of them
      */
-    public long apply(StreamStore store, boolean mayBeErased) {
+    public long apply(StreamStore store, boolean mayErase) {
         long oldest = store.firstSequence();
         long messages = store.messages();
         long rest = removeFrom(store);
-        if (mayBeErased && store.messages() < messages) {
+        if (mayErase && !Boolean.FALSE.equals(hasErased) && store.messages() < messages) {
             store.eraseRemoved(oldest, store.lastSequence());
         }
         return rest;

@@ -37,6 +37,9 @@ public interface WritableStore extends ReadableStore {
      */
     boolean remove(long sequence, boolean erase);
 
+    /** How often it has erased messages since it was opened. */
+    long erasures();
+
     /** Erases what the store's files still hold of the removed messages in a range, {@code to} inclusive. */
     default void eraseRemoved(long from, long to) {}
 

@@ -56,6 +56,27 @@ class ErasedMessageTest {
     }
 
     @Test
+    void shouldLeaveTheLogsAloneWhenAStreamIsDeleted() {
+        SharedGroup group = filled(1);
+
+        group.client.insist("STREAM.DELETE." + group.neighbour, "", any -> true);
+        group.world.runFor(MINUTE.multipliedBy(2));
+
+        assertThat(placesOf(5, group.cluster)).hasSize(6);
+    }
+
+    @Test
+    void shouldEraseInAStreamThatIsDeletedRightAfterwards() {
+        SharedGroup group = filled(1);
+
+        erase(group, 5);
+        group.client.insist("STREAM.DELETE.s", "", any -> true);
+        group.world.runFor(MINUTE);
+
+        assertThat(placesOf(5, group.cluster)).isEmpty();
+    }
+
+    @Test
     void shouldEraseManyInARow() {
         SharedGroup group = filled(2);
 
@@ -232,9 +253,8 @@ class ErasedMessageTest {
         stream.assertWholeOn(stream.servers());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldEraseInACopyThatIsBeingMade(int sequence) {
+    /** A move that waits with a copy of all messages. */
+    private static MovingStream beingCopied() {
         MovingStream stream = new MovingStream(7, 8, 10);
         stream.scaleTo(1);
         stream.world.runFor(Duration.ofSeconds(10));
@@ -245,6 +265,28 @@ class ErasedMessageTest {
                         () -> servers.stream().anyMatch(server -> PowerCut.isIn(server, "move", "copying_deletions"))))
                 .isTrue();
         servers.forEach(server -> server.losesCalls = true);
+        return stream;
+    }
+
+    @Test
+    void shouldEraseNothingInACopyIfTheStreamHasErasedNothingMeanwhile() {
+        MovingStream stream = beingCopied();
+
+        stream.client.insist("STREAM.MSG.DELETE.s", "{'seq':2,'no_erase':true}", any -> true);
+        stream.world.servers.values().forEach(server -> server.losesCalls = false);
+        stream.world.runFor(MINUTE);
+
+        assertThat(stream.servers())
+                .hasSize(3)
+                .allMatch(
+                        server -> !stream.cluster.placesOf("message-2;", server).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldEraseInACopyThatIsBeingMade(int sequence) {
+        MovingStream stream = beingCopied();
+        Collection<SimulatedServer> servers = stream.world.servers.values();
 
         stream.erase(sequence);
         assertThat(servers).anyMatch(server -> !server.operations().isEmpty());

@@ -214,6 +214,11 @@ public final class FileStreamStore implements StreamStore {
     }
 
     @Override
+    public long erasures() {
+        return context.progress().erasures();
+    }
+
+    @Override
     public void eraseRemoved(long from, long to) {
         messages.logged().eraseRemoved(from, to);
     }

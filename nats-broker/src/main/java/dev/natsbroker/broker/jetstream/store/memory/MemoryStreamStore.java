@@ -46,6 +46,7 @@ public final class MemoryStreamStore implements StreamStore {
     private long last;
     private long lastTimeNanos;
     private long reportedHeapBytes;
+    private long erasures;
 
     /**
      * Creates an empty store.
@@ -155,6 +156,11 @@ public final class MemoryStreamStore implements StreamStore {
     }
 
     @Override
+    public long erasures() {
+        return erasures;
+    }
+
+    @Override
     public boolean remove(long sequence, boolean erase) {
         long place = index.place(sequence);
         if (place == 0) {
@@ -165,6 +171,7 @@ public final class MemoryStreamStore implements StreamStore {
         int offset = removed.subjectOffset();
         int length = removed.subjectLength();
         if (erase) {
+            erasures++;
             buffer = Arrays.copyOfRange(buffer, offset, offset + length);
             offset = 0;
         }

@@ -11,6 +11,7 @@ public final class StoreProgress {
     private long checkpointNumber;
     private long checkpointPosition;
     private long erasedAt;
+    private long erasures;
     private boolean isInGroup;
     private boolean isDirty;
 
@@ -36,6 +37,11 @@ public final class StoreProgress {
     /** No message was erased after this log position. {@link Long#MAX_VALUE} until a checkpoint follows the last erasure. */
     public long erasedAt() {
         return erasedAt;
+    }
+
+    /** How often {@link #markErased} was called. */
+    public long erasures() {
+        return erasures;
     }
 
     /** Whether an atomic group of changes has begun and not ended. */
@@ -91,6 +97,7 @@ public final class StoreProgress {
     /** Records that a message was erased; the next checkpoint overwrites it. */
     public void markErased() {
         erasedAt = NOT_CHECKPOINTED;
+        erasures++;
     }
 
     /** Records that messages may have been erased up to this log position. */
