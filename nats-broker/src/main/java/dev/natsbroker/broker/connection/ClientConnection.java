@@ -286,7 +286,9 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     /** Callable from any thread. */
     void warnOfDeniedDelivery(String subject) {
         log().warn(label() + "A consumer's message on " + Subjects.quote(subject)
-                + " is not delivered, because the user's permissions deny it. Further ones are not logged");
+                + " is not delivered, because the user's permissions deny it. Such messages count against"
+                + " max_ack_pending, and can stop the consumer: allow the subject, or exclude it by the consumer's"
+                + " filter. Further ones are not logged");
     }
 
     /** Names the authenticated client in its log lines. */

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.PackSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
+import dev.natsbroker.broker.subject.Subjects;
 
 /** Writes messages to a NATS client. Called on the publishers' threads. */
 final class ClientDelivery implements ClientSink, PackSink {
@@ -32,8 +33,10 @@ final class ClientDelivery implements ClientSink, PackSink {
             return false;
         }
         if (denies(message, subscription)) {
-            batch.denied();
-            reportDenial(message);
+            if (isAddressee(subscription)) {
+                batch.denied();
+                reportDenial(message);
+            }
             return false;
         }
         Staging target = link.staging(batch);
@@ -59,6 +62,17 @@ final class ClientDelivery implements ClientSink, PackSink {
             link.loop().run(() -> session.subscriptionDone(subscription));
         }
         return true;
+    }
+
+    /**
+     * Whether a consumer's message is meant for this subscription. One such as {@code >} or {@code _INBOX.>} only watches, and what it is denied
+     * says nothing about the client that has asked for the message.
+     */
+    private static boolean isAddressee(Subscription subscription) {
+        byte[] subject = subscription.subject();
+        int first = Subjects.tokenEnd(subject, 0, subject.length);
+        boolean isAllBelowFirst = subject.length == first + 2 && subject[first + 1] == '>';
+        return Subjects.isLiteral(subject, 0, first) && !isAllBelowFirst;
     }
 
     /** A consumer on another server does not learn that its delivery ends here. */

@@ -93,7 +93,7 @@ public final class DeliveryBatch {
         outputs.clear();
     }
 
-    /** Records that the permissions of a receiver have denied a message. */
+    /** Records that a consumer's message is denied to the client that it is meant for. */
     public void denied() {
         denials++;
         sizeDenial = null;

@@ -247,6 +247,52 @@ class JnatsRedriveTest {
                 .containsExactlyInAnyOrder("s.3", "s.4");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"+ACK", "+TERM"})
+    void shouldRedriveToAKeyThatAHeldMessageBlocks(String ack) throws InterruptedException {
+        client.stream("CREATE", "DEAD", ",'discard':'new','max_msgs':1");
+        client.stream("CREATE", "S", ",'retention':'workqueue'");
+        client.consumer(
+                "S",
+                "c",
+                ",'max_ack_pending_per_subject':[{'filter_subject':'s.*','max_ack_pending':1}]" + DEAD_LETTERS);
+        client.publish("s.1", "s.1", "s.1");
+        assertThat(answerNext("+TERM")).isEqualTo(1);
+        assertThat(answerNext("+TERM")).isEqualTo(2);
+
+        client.redrive("");
+
+        assertThat(answerNext(ack)).isEqualTo(1);
+        if (ack.equals("+TERM")) {
+            awaitRemovals();
+            client.redrive("");
+            assertThat(answerNext("+ACK")).isEqualTo(1);
+        }
+        assertThat(answerNext("+ACK")).isEqualTo(3);
+    }
+
+    @Test
+    void shouldEndARedrivenMessageWithAPurge() throws InterruptedException {
+        create(",'retention':'workqueue'", DEAD_LETTERS);
+        client.publish("s.1");
+        answerAll("+TERM");
+        client.redrive("");
+
+        client.ask("$JS.API.STREAM.PURGE.S", "");
+
+        assertThat(client.fetch("S", "c")).isEmpty();
+        assertThat(client.count("DEAD")).isOne();
+    }
+
+    /** Returns the stream sequence of the message. */
+    private long answerNext(String ack) throws InterruptedException {
+        Subscription inbox = client.connection().subscribe(client.connection().createInbox());
+        client.connection().publish("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.getSubject(), new byte[] {'1'});
+        Message message = inbox.nextMessage(Await.LIMIT);
+        client.answer(message, ack);
+        return message.metaData().streamSequence();
+    }
+
     private void fillDeadLetters(String limit) throws InterruptedException {
         client.stream("CREATE", "DEAD", ",'discard':'new'," + limit);
         client.consumer("DEAD", "reader", "");

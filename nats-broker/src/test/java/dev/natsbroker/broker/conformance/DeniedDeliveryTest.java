@@ -49,7 +49,7 @@ class DeniedDeliveryTest extends JetStreamConformance {
 
     @ParameterizedTest
     @ValueSource(strings = {"explicit", "all", "none"})
-    void shouldPassItInAPullAndKeepItInTheStream(String policy) {
+    void shouldSkipItInAPullAndKeepItInTheStream(String policy) {
         js.consumer("S", policy, "'ack_policy':'" + policy + "'");
         publish();
 
@@ -64,12 +64,12 @@ class DeniedDeliveryTest extends JetStreamConformance {
         assertThat(js.stored("S", 2).payload()).isEqualTo("2");
         assertThat(js.info("S", policy).path("num_pending").asInt()).isZero();
         assertThat(log.lines)
-                .anyMatch(line -> line.contains(policy + "' passes message 2"))
+                .anyMatch(line -> line.contains(policy + "' skips message 2"))
                 .anyMatch(line -> line.contains("\"S.secret\" is not delivered"));
     }
 
     @Test
-    void shouldPassItInAPushAndDeliverItAgain() {
+    void shouldSkipItInAPushAndDeliverItAgain() {
         try (JetStreamWire shop = shop()) {
             int delivered = shop.listen("out");
             js.consumer("S", "C", "'deliver_subject':'out'");
@@ -98,6 +98,54 @@ class DeniedDeliveryTest extends JetStreamConformance {
 
             assertThat(js.next(permitted).payload()).isEqualTo("1");
             assertThat(shop.next(denied).payload()).isEqualTo("2");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {">", "*.*", "_INBOX.>"})
+    void shouldSkipNothingForAMonitorThatIsDenied(String watched) {
+        js.consumer("S", "C", "'ack_policy':'none'");
+        try (JetStreamWire monitor = shop()) {
+            monitor.listen(watched);
+            js.raw("PUB $JS.API.CONSUMER.MSG.NEXT.S.C _INBOX.gone 0\r\n\r\n");
+            assertThat(js.info("S", "C").path("num_waiting").asInt()).isOne();
+
+            js.publish("S.secret", "1");
+
+            assertThat(js.info("S", "C").path("num_pending").asInt()).isOne();
+            assertThat(js.fetch("S", "C").payload()).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void shouldEndARequestThatHasSkippedMany() {
+        js.consumer("S", "C", "'ack_policy':'none'");
+        for (int i = 0; i < 299; i++) {
+            js.post("S.secret", "");
+        }
+        js.publish("S.secret", "");
+
+        try (JetStreamWire shop = shop()) {
+            assertThat(shop.next(shop.pull("S", "C", "{'batch':1}")).status()).startsWith("408");
+        }
+
+        assertThat(js.info("S", "C").path("num_pending").asInt()).isEqualTo(300 - 256);
+    }
+
+    @Test
+    void shouldSayThatDeniedMessagesHaveStoppedTheConsumer() {
+        js.consumer("S", "stopped", "'max_ack_pending':2");
+        js.publish("S.secret", "1");
+        js.publish("S.secret", "2");
+
+        try (JetStreamWire shop = shop()) {
+            shop.pull("S", "stopped", "{'batch':1}");
+
+            until(
+                    "the warning",
+                    () -> log.lines.stream()
+                            .anyMatch(line ->
+                                    line.contains("stopped' delivers no new messages: its max_ack_pending of 2")));
         }
     }
 }

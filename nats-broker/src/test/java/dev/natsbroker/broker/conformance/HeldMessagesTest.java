@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,19 +50,18 @@ class HeldMessagesTest extends JetStreamConformance {
         expectDeadLetter();
     }
 
+    @Test
+    void shouldWriteTheDeadLetterAfterAPurgeWithKeep() {
+        js.api("STREAM.PURGE.S", "{'keep':1}");
+
+        expectDeadLetter();
+    }
+
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            value = {
-                "PURGE|{}",
-                "PURGE|{'keep':1}",
-                "PURGE|{'seq':2}",
-                "PURGE|{'filter':'S.a'}",
-                "MSG.DELETE|{'seq':1,'no_erase':true}"
-            })
-    void shouldWriteTheDeadLetterAfterARequest(String action, String body) {
-        js.api("STREAM." + action + ".S", body);
+    @ValueSource(strings = {"{'filter':'S.b'}", "{'seq':1}"})
+    void shouldWriteTheDeadLetterAfterAPurgeThatDoesNotCoverIt(String body) {
+        js.publish("S.a", "summary", "Nats-Rollup: sub");
+        js.api("STREAM.PURGE.S", body);
 
         expectDeadLetter();
     }
@@ -71,7 +71,11 @@ class HeldMessagesTest extends JetStreamConformance {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "STREAM.MSG.DELETE.S|{'seq':1}|it was erased",
+                "STREAM.MSG.DELETE.S|{'seq':1}|it was deleted",
+                "STREAM.MSG.DELETE.S|{'seq':1,'no_erase':true}|it was deleted",
+                "STREAM.PURGE.S|{}|it was purged",
+                "STREAM.PURGE.S|{'seq':2}|it was purged",
+                "STREAM.PURGE.S|{'filter':'S.a'}|it was purged",
                 "CONSUMER.RESET.S.C|{}|the consumer was reset",
                 "CONSUMER.DELETE.S.C|\"\"|the consumer was deleted"
             })
@@ -81,5 +85,6 @@ class HeldMessagesTest extends JetStreamConformance {
         js.api(request, body);
 
         assertThat(log.lines).anyMatch(line -> line.contains("writes no dead letter of message 1: " + why));
+        assertThat(js.api("CONSUMER.INFO.S.C", "")).doesNotContain("num_dead_letters_held");
     }
 }

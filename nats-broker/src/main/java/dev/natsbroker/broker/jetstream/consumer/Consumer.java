@@ -205,9 +205,9 @@ public final class Consumer implements StreamListener {
         return outcome;
     }
 
-    /** Called before a client's request deletes a message, and with {@code erase} all its copies. */
-    public void beforeDelete(long sequence, boolean erase) {
-        extensions.beforeDelete(sequence, erase);
+    /** Called before a client's request deletes a message. */
+    public void beforeDelete(long sequence) {
+        extensions.beforeDelete(sequence);
     }
 
     /** Its configuration, with the extensions that are in force. */
@@ -297,6 +297,11 @@ public final class Consumer implements StreamListener {
             acks.removed();
             schedule();
         }
+    }
+
+    @Override
+    public void beforePurge(byte[] filter, long belowSequence) {
+        extensions.beforePurge(filter, belowSequence);
     }
 
     @Override

@@ -5,8 +5,10 @@ import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
+import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -130,19 +132,50 @@ final class ConsumerExtensions {
     }
 
     /** A client that has stored the dead letter of an exhausted message can only delete that from a work queue. */
-    void beforeDelete(long sequence, boolean erase) {
+    void beforeDelete(long sequence) {
         int entry = context.state.pending().find(sequence);
         if (entry == PendingMessages.NONE) {
             return;
         }
-        if (erase && context.isCopyOfStored(sequence)) {
-            context.drop(entry, "it was erased");
-            schedule.run();
+        if (context.isCopyOfStored(sequence)) {
+            endKept(entry, "it was deleted");
+            context.state.log(context.consumerStore);
         } else if (!context.state.pending().isPending(entry)
                 && context.stream.config().retention() == RetentionPolicy.WORK_QUEUE
                 && expectDeadLetterOf(sequence)) {
             context.state.log(context.consumerStore);
         }
+    }
+
+    /** Ends the held and redriven messages that a purge covers, also those that the stream no longer has. */
+    void beforePurge(byte[] filter, long belowSequence) {
+        if (!context.isOpen
+                || !context.state.isExtended()
+                || context.state.extended().keptBytes() == 0) {
+            return;
+        }
+        PendingMessages pending = context.state.pending();
+        SubjectFilter purged = SubjectFilter.of(filter);
+        for (int entry = pending.limit() - 1; entry >= 0; entry--) {
+            if (entry < pending.limit() && pending.isUsed(entry) && pending.sequence(entry) < belowSequence) {
+                KeptMessage kept = context.state.kept(pending.sequence(entry));
+                if (kept != null && purged.matches(kept.bytes(), 0, kept.subjectLength())) {
+                    endKept(entry, "it was purged");
+                }
+            }
+        }
+        context.state.log(context.consumerStore);
+    }
+
+    private void endKept(int entry, String why) {
+        PendingMessages pending = context.state.pending();
+        KeptMessage kept = context.state.kept(pending.sequence(entry));
+        if (kept != null && kept.deadLetter() != null && !pending.isDead(entry)) {
+            context.warn(
+                    "gives up redriven message " + pending.sequence(entry) + ": " + why + ". Its dead letter stays");
+        }
+        context.drop(entry, why);
+        schedule.run();
     }
 
     private boolean expectDeadLetterOf(long sequence) {
@@ -196,6 +229,7 @@ final class ConsumerExtensions {
     void logged() {
         if (order != null && deadLetters != null) {
             order.logged();
+            order.admitRedriven();
             deadLetters.logged();
             deadLetters.publish();
             context.reportKept();

@@ -174,6 +174,7 @@ final class Delivery {
             Outcome outcome = isPacked ? Outcome.RECEIVED : writer.send(request.reply, message);
             if (outcome == Outcome.RECEIVED) {
                 budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
+                denied.endRun();
                 delivered();
                 requests.served(request, size, nowNanos);
                 afterDelivery();
@@ -188,7 +189,8 @@ final class Delivery {
                 }
                 requests.lost(request); // the status ends it, and another receiver may take the message
             } else if (++denials >= requests.passOver(request)) {
-                passDenied();
+                skipDenied();
+                requests.skipped(request);
                 return null;
             }
         }
@@ -213,7 +215,7 @@ final class Delivery {
             return End.NO_RECEIVER;
         }
         if (outcome == Outcome.DENIED) {
-            passDenied();
+            skipDenied();
             return null;
         }
         if (outcome == Outcome.TOO_LARGE) {
@@ -221,6 +223,7 @@ final class Delivery {
         }
         budget -= PACKED_PER_SINGLE;
         long counted = writer.size(target, message);
+        denied.endRun();
         delivered();
         push.sent(counted, nowNanos);
         afterDelivery();
@@ -231,7 +234,7 @@ final class Delivery {
      * A denied message counts as a delivery that gets no ack, as it does when another server denies it. Without acks it is left in the stream,
      * and takes no consumer sequence: an ordered consumer would start again at the gap, for ever.
      */
-    private void passDenied() {
+    private void skipDenied() {
         budget -= PACKED_PER_SINGLE;
         denied.add(message, nowNanos);
         if (context.isAcked()) {
@@ -277,6 +280,7 @@ final class Delivery {
                 return null;
             }
             push.stalledOnPending();
+            denied.stalled(maxAckPending, nowNanos);
             return End.STALLED;
         }
         KeyOrder order = extensions.order();

@@ -18,7 +18,7 @@ final class DeliveryWriter {
     enum Outcome {
         /** A subscriber, or another server, has taken it. */
         RECEIVED,
-        /** There is a subscriber, but its permissions deny the message's subject. */
+        /** The client that it is meant for is there, but its permissions deny the message's subject. */
         DENIED,
         /** The message is too large for the connection to the subscriber's server, which has told the subscriber so. */
         TOO_LARGE,

@@ -3,13 +3,16 @@ package dev.natsbroker.broker.jetstream.consumer;
 import static dev.natsbroker.broker.jetstream.store.PendingMessages.NONE;
 
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
+import dev.natsbroker.broker.jetstream.store.DeadLetterState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import io.netty.util.collection.LongObjectHashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -242,6 +245,43 @@ final class KeyOrder {
         if (count > 0) {
             unlogged = 0;
             context.whenDurable(() -> free(count));
+        }
+    }
+
+    /**
+     * Lets redriven messages take the places of the held ones of their key, once those are durably held. A held message is not delivered again, and
+     * may wait for the room among the dead letters that the ack of a redriven one makes. Called when all changes so far are logged.
+     */
+    void admitRedriven() {
+        DeadLetterState state = context.state.extended();
+        if (rules.length > 0 && state.redrivenCount() > 0 && !state.failures().isEmpty()) {
+            List<Long> held = List.copyOf(state.failures().keySet());
+            context.whenDurable(() -> heldByKey(held).forEach(this::admitRedriven));
+        }
+    }
+
+    private Map<Key, Integer> heldByKey(List<Long> sequences) {
+        Map<Key, Integer> counts = new LinkedHashMap<>();
+        for (long sequence : sequences) {
+            int entry = pending.find(sequence);
+            Key key = entry != NONE && pending.isDead(entry) ? nodeOf(entry).key : null;
+            if (key != null) {
+                counts.merge(key, 1, Integer::sum);
+            }
+        }
+        return counts;
+    }
+
+    private void admitRedriven(Key key, int held) {
+        for (Node node = key.next; key.active - held < key.limit && !(node instanceof Key); ) {
+            Node waiting = node;
+            node = node.next;
+            if (context.state.kept(waiting.sequence) != null) {
+                waiting.unlink();
+                key.active++;
+                ready.add(0, waiting.sequence);
+                onFreed.run();
+            }
         }
     }
 

@@ -15,6 +15,10 @@ final class PullRequest {
     long messagesLeft;
     long bytesLeft;
     long delivered;
+
+    /** The messages that the consumer has skipped because this request was denied them. */
+    int skipped;
+
     /** The pin that its client holds, empty if none. */
     String pin;
 

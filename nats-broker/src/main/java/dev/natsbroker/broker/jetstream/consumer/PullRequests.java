@@ -23,6 +23,9 @@ final class PullRequests {
     /** A check visits all requests, so the next one waits this long for each full thousand. */
     private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** A request that is denied this many messages ends, so the consumer skips more only for a client that asks again. */
+    private static final int SKIPPED_MAX = 256;
+
     private final ConsumerContext context;
     private final StatusMessages statuses;
     private final PriorityGroup group;
@@ -275,6 +278,13 @@ final class PullRequests {
     int passOver(PullRequest request) {
         requeue(request);
         return ring.size();
+    }
+
+    /** Charges a request with a message that was skipped because it was denied. */
+    void skipped(PullRequest request) {
+        if (++request.skipped >= SKIPPED_MAX) {
+            end(request, "408 Request Timeout");
+        }
     }
 
     /** Drops a request whose reply subject has no interest any more. */

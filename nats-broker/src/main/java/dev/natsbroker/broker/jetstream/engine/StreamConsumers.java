@@ -348,7 +348,7 @@ public final class StreamConsumers {
         }
     }
 
-    /** Deletes a message at a client's request; {@code erase} overwrites its bytes, and ends the copies that consumers keep. */
+    /** Deletes a message at a client's request, also from the consumers that keep a copy; {@code erase} overwrites its bytes. */
     public void deleteMessage(long sequence, boolean erase) {
         StoredMessage message = new StoredMessage();
         StreamConfig config = stream.config();
@@ -358,7 +358,7 @@ public final class StreamConsumers {
                 && stream.store().readSubject(sequence, message)) {
             byte[] subject = Arrays.copyOfRange(message.buffer(), message.subjectOffset(), message.headersOffset());
             stream.listenersThatMayOverlap(SubjectFilter.of(subject))
-                    .forEach(listener -> ((Consumer) listener).beforeDelete(sequence, erase));
+                    .forEach(listener -> ((Consumer) listener).beforeDelete(sequence));
         }
         stream.operations().delete(sequence, erase);
     }

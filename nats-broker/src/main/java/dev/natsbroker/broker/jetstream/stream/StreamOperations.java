@@ -196,6 +196,9 @@ public final class StreamOperations {
         boolean everything = Arrays.equals(subjects, EVERYTHING);
         long end = store.lastSequence() + 1;
         long below = sequence == 0 ? end : everything ? sequence : Math.min(sequence, end);
+        if (keep == 0) {
+            purges.announce(subjects, below);
+        }
         CompletableFuture<Long> purging = purges.begin(subjects, below, keep < 0 ? Long.MAX_VALUE : keep);
         boolean isAhead = store.lastSequence() >= end;
         if (isAhead) {

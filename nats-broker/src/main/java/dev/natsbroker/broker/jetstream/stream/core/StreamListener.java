@@ -19,6 +19,9 @@ public interface StreamListener {
     /** A message of {@code bytes} was removed from the stream (limits, age, delete). The subject's bytes are valid during the call only. */
     void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes);
 
+    /** A client is about to purge all messages that match {@code filter} below a sequence. Not called for a rollup, or a purge that keeps some. */
+    default void beforePurge(byte[] filter, long belowSequence) {}
+
     /** Messages that match {@code filter} between the two sequences (inclusive) were purged; the stream starts at {@code first} now. */
     void purged(byte[] filter, long fromSequence, long toSequence, long first);
 

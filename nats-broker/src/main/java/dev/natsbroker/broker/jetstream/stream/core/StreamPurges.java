@@ -85,6 +85,11 @@ public final class StreamPurges {
         return purge;
     }
 
+    /** See {@link StreamListener#beforePurge}. */
+    public void announce(byte[] filter, long below) {
+        listeners.mayOverlap(SubjectFilter.of(filter)).forEach(listener -> listener.beforePurge(filter, below));
+    }
+
     /** Begins a purge of all current messages. */
     public CompletableFuture<Long> beginAll() {
         return begin(EVERYTHING, store.lastSequence() + 1, 0);
