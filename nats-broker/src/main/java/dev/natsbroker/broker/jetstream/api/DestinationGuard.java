@@ -170,7 +170,8 @@ record DestinationGuard(ApiRequest request) {
     }
 
     private Stream<Permissions> permissions(PermissionsHeader header) {
-        return Stream.ofNullable(request.header(header.headerName())).map(PermissionsHeader::parse);
+        String text = request.header(header.headerName());
+        return text == null ? Stream.empty() : Stream.of(PermissionsHeader.parse(text));
     }
 
     private boolean isOfOtherAccount() {
