@@ -20,14 +20,16 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
     private final RevocationCheck check;
     private final TlsCandidate client;
     private final TlsInfo info;
+    private final Runnable onRejection;
     private final Queue<Object> held = new ArrayDeque<>();
     private boolean settled;
 
     /** @param info the negotiated TLS parameters, with the certificates to check */
-    RevocationGate(RevocationCheck check, TlsCandidate client, TlsInfo info) {
+    RevocationGate(RevocationCheck check, TlsCandidate client, TlsInfo info, Runnable onRejection) {
         this.check = check;
         this.client = client;
         this.info = info;
+        this.onRejection = onRejection;
     }
 
     @Override
@@ -46,6 +48,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
             info.peerCertificates().stream()
                     .findFirst()
                     .ifPresent(peer -> client.revocations().rejected(client.kindName(), peer));
+            onRejection.run();
             fail(problem);
             return;
         }

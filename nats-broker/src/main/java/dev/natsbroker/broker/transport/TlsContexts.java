@@ -15,6 +15,7 @@ import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates Netty's TLS contexts from the options. Each method throws {@link TlsSetupException} if the provider rejects them. */
 final class TlsContexts {
+    /** How long a session with a client certificate may be resumed, so that a client soon presents a renewed one. */
+    static final Duration VERIFIED_SESSION_LIFETIME = Duration.ofSeconds(1);
+
     private TlsContexts() {}
 
     /**
@@ -57,7 +61,9 @@ final class TlsContexts {
     static Supplier<SslContext> verifyingServers(TlsOptions options, TlsCredentials credentials) {
         Consumer<SslContextBuilder> trust = trustOf(options, credentials);
         return () -> {
-            SslContextBuilder builder = jdkServerBuilder(options, credentials).clientAuth(ClientAuth.REQUIRE);
+            SslContextBuilder builder = jdkServerBuilder(options, credentials)
+                    .clientAuth(ClientAuth.REQUIRE)
+                    .sessionTimeout(VERIFIED_SESSION_LIFETIME.toSeconds());
             trust.accept(builder);
             return buildServer(builder, options, credentials);
         };

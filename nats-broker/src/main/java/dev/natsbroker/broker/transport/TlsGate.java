@@ -252,7 +252,11 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
             channel.pipeline().replace(this, "tls-input", new TlsInput());
             client.tlsEstablished(info);
         } else {
-            channel.pipeline().replace(this, "revocation-gate", new RevocationGate(revocation, client, info));
+            channel.pipeline()
+                    .replace(
+                            this,
+                            "revocation-gate",
+                            new RevocationGate(revocation, client, info, setup::forgetSessions));
         }
     }
 

@@ -34,12 +34,6 @@ public final class TlsSetup {
     /** How long a connection waits for buffer space to send close_notify before it is closed without it. */
     private static final long LAST_ALERT_MILLIS = 1000;
 
-    /** How long a session with a client certificate may be resumed, so that a client soon presents a renewed one. */
-    private static final Duration VERIFIED_SESSION_LIFETIME = Duration.ofSeconds(1);
-
-    /** Longer, because each context asks the OCSP responder anew. */
-    private static final Duration STAPLING_SESSION_LIFETIME = Duration.ofMinutes(1);
-
     private final TlsProvider provider;
     private final Supplier<SslContext> context;
     private final @Nullable KeyExchangeGroups groups;
@@ -72,8 +66,7 @@ public final class TlsSetup {
         boolean verifies = options.verify() || options.verifyAndMap();
         this.provider = TlsProvider.of(options, credentials);
         if (verifies) {
-            Duration lifetime = staples ? STAPLING_SESSION_LIFETIME : VERIFIED_SESSION_LIFETIME;
-            this.context = new VerifyingContexts(TlsContexts.verifyingServers(options, credentials), lifetime, clock);
+            this.context = new VerifyingContexts(TlsContexts.verifyingServers(options, credentials), staples, clock);
         } else {
             SslContext only = provider.isNative()
                     ? TlsContexts.nativeServer(options, credentials, groups)
@@ -166,6 +159,13 @@ public final class TlsSetup {
             verifying.established(peer);
         }
         return check.problemOf(peer);
+    }
+
+    /** A client was rejected after its handshake: it must not come back with the same session. */
+    void forgetSessions() {
+        if (context instanceof VerifyingContexts verifying) {
+            verifying.replace();
+        }
     }
 
     /** Lazily builds the verified chain of {@code peer}, as of the time of the handshake. */

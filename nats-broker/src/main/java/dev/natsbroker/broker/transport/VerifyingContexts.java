@@ -3,7 +3,6 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import io.netty.handler.ssl.SslContext;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,13 +20,14 @@ final class VerifyingContexts implements Supplier<SslContext> {
     private record Current(SslContext context, long createdNanos, Instant firstExpiry) {}
 
     private final Supplier<SslContext> factory;
-    private final long lifetimeNanos;
+    private final boolean staples;
     private final BrokerClock clock;
     private final AtomicReference<Current> current;
 
-    VerifyingContexts(Supplier<SslContext> factory, Duration lifetime, BrokerClock clock) {
+    /** @param staples whether a context holds OCSP responses, which bridge an outage of the responder: it is then replaced only if it must be */
+    VerifyingContexts(Supplier<SslContext> factory, boolean staples, BrokerClock clock) {
         this.factory = factory;
-        this.lifetimeNanos = lifetime.toNanos();
+        this.staples = staples;
         this.clock = clock;
         this.current = new AtomicReference<>(create());
     }
@@ -43,7 +43,12 @@ final class VerifyingContexts implements Supplier<SslContext> {
     }
 
     private boolean isOutdated(Current present) {
-        return clock.nanoTime() - present.createdNanos >= lifetimeNanos || present.firstExpiry.isBefore(clock.now());
+        boolean isOld = clock.nanoTime() - present.createdNanos >= TlsContexts.VERIFIED_SESSION_LIFETIME.toNanos();
+        return (isOld && !staples) || present.firstExpiry.isBefore(clock.now());
+    }
+
+    void replace() {
+        current.set(create());
     }
 
     /** Notes the certificates of a session that may be resumed. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.AccountOptions;
+import dev.natsbroker.broker.config.OcspPeerOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
@@ -158,8 +159,26 @@ class RenewedClientCertificatesTest {
         awaitLine("x509: certificate signed by unknown authority (certificate \"");
     }
 
+    @Test
+    void shouldLetItInAsSoonAsTheOldOneWasFoundRevoked() throws Exception {
+        start(TlsFiles.verifyingServer().ocspPeer(OcspPeerOptions.defaults()));
+        SSLContext client = client("TLSv1.2");
+        wallet.pair = authority.keyPair("shop", START, END_OF_NEW);
+        authority.say(TestAuthority.Answer.REVOKED);
+        assertThatThrownBy(() -> connect(Port.CLIENT, client)).isInstanceOf(IOException.class);
+
+        wallet.pair = authority.keyPair("shop", START, END_OF_NEW);
+        authority.say(TestAuthority.Answer.GOOD);
+
+        assertThat(connect(Port.CLIENT, client)).isEqualTo(wallet.pair.chain().get(0));
+    }
+
     private void start() {
-        TlsOptions.Builder builder = TlsFiles.verifyingServer().caFile(authority.writeTo(folder));
+        start(TlsFiles.verifyingServer());
+    }
+
+    private void start(TlsOptions.Builder builder) {
+        builder.caFile(authority.writeTo(folder));
         TlsOptions tls = builder.build();
         server = TlsServer.start(
                 builder,

@@ -136,7 +136,9 @@ public final class TestAuthority implements AutoCloseable {
     /** A new certificate of a client, with its key; the times are like {@code 20300101000000Z}. */
     TlsKeyPair keyPair(String name, String start, String end) {
         KeyPair own = newKeys();
-        return new TlsKeyPair(List.of(issue(new X500Principal("CN=" + name), own, start, end)), own.getPrivate());
+        return new TlsKeyPair(
+                List.of(issue(new X500Principal("CN=" + name), own, start, end, extension(INFO_ACCESS, access()))),
+                own.getPrivate());
     }
 
     private Der access() {
