@@ -1,30 +1,42 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.Subscription;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An account whose system requests are served. Owned by the lane, except for its subscriptions, which the thread that serves the accounts adds
  * and removes.
  */
 final class ServedAccount implements LaneReceiver {
-    /** The maximum pending requests of one account; a client has to retry any beyond that. */
+    /** The maximum pending requests of one {@linkplain SystemRequest#requester requester}; a client has to retry any beyond that. */
     private static final int WAITING_MAX = 256;
 
     private static final byte[] SID = {'s'};
+    private static final byte[] REQUEST_INFO = (SenderHeader.NAME + ':').getBytes(StandardCharsets.US_ASCII);
+
+    /** The requester for accounts that this server cannot name. */
+    private static final String OTHERS = "";
+
+    private record Sender(String acc) {}
 
     private final SystemServices services;
     private final Account account;
     private final String prefix;
     private final List<Subscription> subscriptions = new ArrayList<>();
-    private int waiting;
+    private final Map<String, Integer> waiting = new HashMap<>();
 
     /** @param prefix how the subjects of its requests begin */
     ServedAccount(SystemServices services, Account account, String prefix) {
@@ -47,15 +59,30 @@ final class ServedAccount implements LaneReceiver {
 
     @Override
     public void receive(Message message) {
-        if (waiting < WAITING_MAX) {
-            waiting++;
-            services.begin(this, new SystemRequest(account, message, prefix));
+        String requester = requesterOf(message);
+        if (waiting.getOrDefault(requester, 0) < WAITING_MAX) {
+            waiting.merge(requester, 1, Integer::sum);
+            services.begin(this, new SystemRequest(account, requester, message, prefix));
         }
+    }
+
+    /** Other accounts reach the system account through imports, and must not use up the operator's share. An import always names its account. */
+    private String requesterOf(Message message) {
+        if (!account.isSystem()) {
+            return account.name();
+        }
+        String info = HeaderLines.value(message, REQUEST_INFO);
+        if (info == null) {
+            // Servers send these on behalf of any account's clients.
+            return message.subjectText().equals(SubscriberQueries.OF_SERVERS) ? OTHERS : account.name();
+        }
+        String name = GoJson.pick(info, Sender.class).acc;
+        return services.context().view().accounts().find(name) == null ? OTHERS : name;
     }
 
     /** Completes a request, possibly without a response. */
     void finish(SystemRequest request, byte[] headers, List<byte[]> answers) {
-        waiting--;
+        waiting.computeIfPresent(request.requester(), (requester, count) -> count == 1 ? null : count - 1);
         if (request.reply().length > 0) {
             Publisher publisher = services.context().publishers().apply(account);
             OutboundMessage outbound = new OutboundMessage();

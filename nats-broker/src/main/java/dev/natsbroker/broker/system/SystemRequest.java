@@ -23,6 +23,7 @@ public final class SystemRequest {
     private static final byte[] ACCEPT_ENCODING = "Accept-Encoding:".getBytes(StandardCharsets.US_ASCII);
 
     private final Account account;
+    private final String requester;
     private final String subject;
     private final String[] tokens;
     private final byte[] reply;
@@ -31,10 +32,11 @@ public final class SystemRequest {
     private final @Nullable MessageSender origin;
 
     /** @param prefix {@link #PREFIX}, or what takes its place */
-    SystemRequest(Account account, Message message, String prefix) {
+    SystemRequest(Account account, String requester, Message message, String prefix) {
         byte[] bytes = message.buffer();
         this.subject = message.subjectText();
         this.account = account;
+        this.requester = requester;
         this.tokens = tokensOf(subject, subject.startsWith(prefix) ? prefix : OLD_PREFIX);
         this.reply = Arrays.copyOfRange(bytes, message.replyOffset(), message.replyOffset() + message.replyLength());
         this.body = message.copyPayload();
@@ -49,6 +51,11 @@ public final class SystemRequest {
     /** The account of the sender. */
     public Account account() {
         return account;
+    }
+
+    /** The name of the account whose waiting requests it counts among; for an imported request, that of the importer. */
+    String requester() {
+        return requester;
     }
 
     String subject() {

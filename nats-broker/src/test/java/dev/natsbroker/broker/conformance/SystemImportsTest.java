@@ -76,6 +76,31 @@ class SystemImportsTest {
     }
 
     @Test
+    void shouldAnswerTheOperatorWhileTheRequestsOfAnImporterWait() {
+        server = EmbeddedServer.start("""
+                cluster { name: C1, listen: "127.0.0.1:-1" }
+                system_account: SYS
+                accounts {
+                  SYS { users: [{user: sys, password: p}], exports: [{service: "$SYS.DEBUG.SUBSCRIBERS"}] }
+                  SHOP {
+                    users: [{user: shop, password: p}]
+                    imports: [{service: {account: SYS, subject: "$SYS.DEBUG.SUBSCRIBERS"}, to: local}]
+                  }
+                }
+                """);
+        try (RoutePeer other = RoutePeer.join(server, "R");
+                RawClient tenant = server.connect("\"user\":\"shop\",\"pass\":\"p\"");
+                JetStreamWire operator = new JetStreamWire(server.port(), "sys", "p")) {
+            other.send("RS+ SYS $SYS.REQ.ACCOUNT.NSUBS\r\n").sync();
+
+            tenant.send("PUB local inbox 1\r\na\r\n".repeat(300)).expectSilenceUntilPong();
+
+            assertThat(operator.ask("$SYS.REQ.SERVER.PING.IDZ", "").json().has("id"))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void shouldNotListTheConnectionsOfAnotherAccount() {
         assertThat(ask("$SYS.REQ.ACCOUNT." + SYSTEM.publicKey() + ".CONNZ", "", "")
                         .headers())
