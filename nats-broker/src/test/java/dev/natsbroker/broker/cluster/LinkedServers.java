@@ -50,6 +50,10 @@ final class LinkedServers implements AutoCloseable {
         Await.until(part + " in the log", () -> lines.stream().anyMatch(line -> line.contains(part)));
     }
 
+    List<String> log() {
+        return lines;
+    }
+
     static RawClient connect(NatsBroker server, String... fields) {
         return RawClient.connect(server.port(), fields).answeringPings();
     }

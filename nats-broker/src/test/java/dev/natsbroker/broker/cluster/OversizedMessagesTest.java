@@ -104,6 +104,10 @@ class OversizedMessagesTest {
 
     private void failAJob() {
         api(hub, "STREAM.CREATE.DEAD", "{'name':'DEAD','subjects':['dead']}");
+        failAJobWithInterest();
+    }
+
+    private void failAJobWithInterest() {
         LinkedServers.awaitInterest(site, "dead");
         api(
                 site,
@@ -155,6 +159,59 @@ class OversizedMessagesTest {
 
         advanceUntil("the dead letter", () -> messages(hub, "DEAD") == 1);
         assertNeverClosed();
+    }
+
+    @Test
+    void shouldNotReportADeadLetterThatOnlyAnObserverMisses() {
+        start(SMALL);
+        try (RawClient observer = LinkedServers.connect(hub)) {
+            observer.send("SUB dead 1\r\n");
+            api(site, "STREAM.CREATE.DEAD", "{'name':'DEAD','subjects':['dead']}");
+
+            failAJobWithInterest();
+
+            Await.until(
+                    "the ack",
+                    () -> api(site, "CONSUMER.INFO.JOBS.w", "")
+                                    .at("/ack_floor/stream_seq")
+                                    .asInt()
+                            == 1);
+            servers.awaitLog("does not cross this connection");
+            assertThat(servers.log()).noneMatch(line -> line.contains("holds dead letters"));
+        }
+    }
+
+    @Test
+    void shouldReportAWithheldDeadLetterThatNoStreamAcknowledges() {
+        start(SMALL);
+        try (RawClient observer = LinkedServers.connect(site)) {
+            observer.send("SUB dead 1\r\n").expectSilenceUntilPong();
+
+            failAJob();
+
+            advanceUntil(
+                    "the reason",
+                    () -> api(site, "CONSUMER.INFO.JOBS.w", "").toString().contains(TOO_LARGE));
+        }
+    }
+
+    @Test
+    void shouldLogAScheduleWhoseMessageIsRejected() {
+        site = servers.start("site", jetStream("site"));
+        api(site, "STREAM.CREATE.S", "{'name':'S','subjects':['s.>'],'allow_msg_schedules':true}");
+        try (RawClient client = LinkedServers.connect(site, "\"headers\":true")) {
+            // The subject of the schedule becomes a header of its message.
+            String headers = "NATS/1.0\r\nNats-Schedule: @every 1s\r\nNats-Schedule-Target: s.target\r\nA: "
+                    + "x".repeat(65_300) + "\r\n\r\n";
+            client.send("HPUB s.%s %d %d\r\n%s\r\n"
+                    .formatted("p".repeat(300), headers.length(), headers.length(), headers));
+
+            advanceUntil(
+                    "the warning",
+                    () -> servers.log().stream()
+                            .anyMatch(line -> line.contains("rejects the message of the schedule")
+                                    && line.contains("header size exceeds")));
+        }
     }
 
     @ParameterizedTest
@@ -232,12 +289,13 @@ class OversizedMessagesTest {
                 "{'stream_name':'JOBS','config':{'durable_name':'w','ack_policy':'" + ackPolicy + "'}}");
         boolean isPassed = ackPolicy.equals("explicit");
 
-        assertThat(request(hub, "$JS.site.API.CONSUMER.MSG.NEXT.JOBS.w", "").headers())
+        assertThat(request(hub, "$JS.site.API.CONSUMER.MSG.NEXT.JOBS.w", "5").headers())
                 .contains(TOO_LARGE);
 
         JsonNode info = api(site, "CONSUMER.INFO.JOBS.w", "");
         assertThat(info.at("/ack_floor/stream_seq").asInt()).isZero();
-        assertThat(info.path("num_pending").asInt()).isEqualTo(isPassed ? 0 : 2);
+        assertThat(info.path("num_pending").asInt()).isEqualTo(isPassed ? 1 : 2);
+        assertThat(info.path("num_waiting").asInt()).isZero();
     }
 
     @Test

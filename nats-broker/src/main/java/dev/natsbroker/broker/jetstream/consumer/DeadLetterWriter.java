@@ -62,6 +62,9 @@ final class DeadLetterWriter {
     /** The reply subjects of redriven messages whose last attempt found no room, by the digests of their earlier dead letters. */
     private final Map<UUID, String> rejected = new HashMap<>();
 
+    /** Why a connection has withheld dead letters since the last retry, by their reply subjects. A stream elsewhere may still store them. */
+    private final Map<String, String> withheld = new HashMap<>();
+
     private final String inbox;
     private @Nullable Subscription replies;
     private @Nullable String subject;
@@ -276,7 +279,12 @@ final class DeadLetterWriter {
                 Ack.class);
         if (ack.error != null) {
             ApiError rejection = GoJson.pick(ack.error.text(), ApiError.class);
-            failed(subject + " is rejected: " + rejection.description());
+            String reason = subject + " is rejected: " + rejection.description();
+            if (ack.stream == null && rejection.is(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM)) {
+                withheld.put(reply, reason);
+                return false;
+            }
+            failed(reason);
             if (attempt.earlier != null && isForLackOfRoom(rejection)) {
                 rejected.put(attempt.earlier, reply);
             }
@@ -297,6 +305,9 @@ final class DeadLetterWriter {
     private void retry() {
         attempts.values().removeIf(attempt -> !isCurrent(attempt.held));
         rejected.values().removeIf(reply -> !attempts.containsKey(reply));
+        withheld.keySet().retainAll(attempts.keySet());
+        withheld.values().forEach(this::failed);
+        withheld.clear();
         if (error.isEmpty() && !attempts.isEmpty()) {
             failed("no stream has acknowledged " + subject + " yet");
         }

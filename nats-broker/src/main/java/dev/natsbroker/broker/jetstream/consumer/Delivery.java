@@ -183,11 +183,10 @@ final class Delivery {
             if (outcome == Outcome.NO_RECEIVER) {
                 requests.lost(request);
             } else if (outcome == Outcome.TOO_LARGE) {
+                requests.lost(request); // the status has ended it for its client
                 if (passTooLarge()) {
-                    requests.passOver(request);
                     return null;
                 }
-                requests.lost(request); // the status ends it, and another receiver may take the message
             } else if (++denials >= requests.passOver(request)) {
                 skipDenied();
                 requests.skipped(request);

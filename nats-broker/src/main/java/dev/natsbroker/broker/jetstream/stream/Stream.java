@@ -109,8 +109,8 @@ public final class Stream {
         ingest.replaceByMarker(expired, marker);
     }
 
-    private void publishScheduled(IncomingMessage message) {
-        ingest.publish(message);
+    private @Nullable ApiError publishScheduled(IncomingMessage message) {
+        return ingest.publish(message) == 0 ? ingest.rejection() : null;
     }
 
     // ---- lifecycle ----

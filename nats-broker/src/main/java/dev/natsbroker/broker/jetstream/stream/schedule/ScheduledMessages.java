@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -20,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,9 @@ public final class ScheduledMessages {
     private boolean scanning;
     private boolean closed;
 
-    /** Creates the scheduler of a stream; {@code publisher} checks and stores the messages that they produce. */
-    public ScheduledMessages(StreamContext context, StreamPurges purges, Consumer<IncomingMessage> publisher) {
+    /** Creates the scheduler of a stream; {@code publisher} checks and stores the messages that they produce, or says why not. */
+    public ScheduledMessages(
+            StreamContext context, StreamPurges purges, Function<IncomingMessage, @Nullable ApiError> publisher) {
         this.context = context;
         this.store = context.store();
         this.purges = purges;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -16,7 +17,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the message of a schedule that is due, and stores it in the stream. Owned by the lane. */
@@ -28,19 +30,22 @@ final class ScheduledPublish {
             .andPrefixes(PublishHeader.SCHEDULE.headerName(), "Nats-Expected-");
     private static final DateTimeFormatter LOCAL_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
     private static final byte[] NOTHING = {};
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final StreamContext context;
-    private final Consumer<IncomingMessage> publisher;
+    private final Function<IncomingMessage, @Nullable ApiError> publisher;
     private final StoredMessage schedule = new StoredMessage();
     private final StoredMessage source = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
     private final HeaderBlock block = new HeaderBlock();
     private final IncomingMessage incoming = new IncomingMessage();
     private final TimeText utc = new TimeText();
+    private long quietUntilNanos;
 
-    ScheduledPublish(StreamContext context, Consumer<IncomingMessage> publisher) {
+    ScheduledPublish(StreamContext context, Function<IncomingMessage, @Nullable ApiError> publisher) {
         this.context = context;
         this.publisher = publisher;
+        this.quietUntilNanos = context.services().clock().nanoTime();
     }
 
     /** Publishes; returns false if the stored message is no longer a schedule. The stream's checks may still reject the published message. */
@@ -65,8 +70,25 @@ final class ScheduledPublish {
         byte[] payload = Arrays.copyOfRange(
                 content.buffer(), content.payloadOffset(), content.payloadOffset() + content.payloadLength());
         incoming.take(target, headerBlock, payload, true);
-        publisher.accept(incoming);
+        ApiError rejection = publisher.apply(incoming);
+        if (rejection != null) {
+            report(entry, rejection);
+        }
         return true;
+    }
+
+    /** Nobody waits for an answer, and the schedule is retried for as long as it exists. */
+    private void report(ScheduleTable.Entry entry, ApiError rejection) {
+        long now = context.services().clock().nanoTime();
+        if (now - quietUntilNanos >= 0) {
+            quietUntilNanos = now + WARNING_PAUSE_NANOS;
+            context.services()
+                    .log()
+                    .warn("JetStream: stream '" + context.host().account() + " > "
+                            + context.config().name()
+                            + "' rejects the message of the schedule " + Subjects.quote(bytes(entry.subject()))
+                            + ", and will try again: " + Subjects.quote(rejection.description()));
+        }
     }
 
     /** The last message of the source subject, or the schedule itself. */
