@@ -119,7 +119,17 @@ final class ClientPublisher {
     private void routeWithSender(Message message, MatchCache matchCache, @Nullable Trace trace) {
         Message verified =
                 login.withSender(message, loop.router(), connection.settings().maxPayload());
-        route(verified, true, matchCache, trace);
+        if (verified != message && !hasSpace(verified)) {
+            session.fail(ProtocolError.MAX_PAYLOAD);
+        } else {
+            route(verified, true, matchCache, trace);
+        }
+    }
+
+    /** A nats-server or 0.4.0 behind a route or gateway would pass a larger message on to a leaf node, which closes its connection for it. */
+    private boolean hasSpace(Message enlarged) {
+        return enlarged.bodyLength() <= connection.settings().maxPayload()
+                || !connection.settings().hasRoutesOrGateways();
     }
 
     private void route(Message message, boolean goesOn, MatchCache matchCache, @Nullable Trace trace) {

@@ -15,6 +15,7 @@ public record ClientSettings(
         int maxConnections,
         int maxControlLine,
         int maxPayload,
+        boolean hasRoutesOrGateways,
         LinkLimits link,
         int maxSubscriptions,
         int maxSubjectTokens,

@@ -16,8 +16,6 @@ public final class SizeNotice {
 
     private static final String STATUS = "NATS/1.0 413 ";
     private static final String CHUNK_REPLY = "$JS.SNAPSHOT.ACK.";
-    private static final String RESPONSE = "{\"type\":\"io.nats.jetstream.api.v1.";
-    private static final String ENCODED_MESSAGE = RESPONSE + "stream_msg_get_response\"";
     private static final Pattern TYPE = Pattern.compile("\\{(\"type\":\"io\\.nats\\.[\\w.]+_response\",)");
     private static final int TYPE_LENGTH_MAX = 128;
 
@@ -62,12 +60,6 @@ public final class SizeNotice {
         int from = start + STATUS.length();
         int end = HeaderLines.lineEnd(message.buffer(), from, start + message.headersLength());
         return new String(message.buffer(), from, end - from, StandardCharsets.UTF_8);
-    }
-
-    /** Whether it is a response that holds a stored message in base64. */
-    public static boolean isEncodedMessage(Message message) {
-        return !message.hasReply()
-                && begins(message.buffer(), payload(message), payloadLength(message), ENCODED_MESSAGE);
     }
 
     /** A republished message has the same headers, but always a last sequence, and never a number of pending messages. */

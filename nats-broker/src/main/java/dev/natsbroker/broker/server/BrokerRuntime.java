@@ -204,6 +204,10 @@ public final class BrokerRuntime {
         }
         List<String> known = state.options().warnings();
         apply(reloaded.options());
+        ClusterService others = cluster;
+        if (others != null) {
+            others.reloaded();
+        }
         state.options().warnings().stream()
                 .filter(warning -> !known.contains(warning))
                 .forEach(server.log()::warn);

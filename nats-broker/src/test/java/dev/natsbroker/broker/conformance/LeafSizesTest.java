@@ -8,13 +8,16 @@ import org.junit.jupiter.api.Test;
 /** Sizes on a leaf node connection whose other side announces no exact limit, as nats-server and 0.4.0 do. */
 class LeafSizesTest {
     private static final String FULL = "x".repeat(1024);
-
-    @AutoClose
-    private final EmbeddedServer server = EmbeddedServer.start("""
+    private static final String ENCODED = "{\"type\":\"io.nats.jetstream.api.v1.stream_msg_get_response\"" + FULL;
+    private static final String VIOLATION = "-ERR 'Maximum Payload Violation'\r\n";
+    private static final String CONF = """
             max_payload: 1KB
             leafnodes { listen: "127.0.0.1:-1" }
-            accounts { A { users: [{user: a, password: p}], limits { max_payload: 1KB } } }
-            """);
+            accounts { A { users: [{user: a, password: p}], limits { max_payload: 1KB } }, B { users: [{user: b, password: p}] } }
+            """;
+
+    @AutoClose
+    private final EmbeddedServer server = EmbeddedServer.start(CONF);
 
     @AutoClose
     private final RawClient client = server.connect("\"user\":\"a\",\"pass\":\"p\",\"headers\":true");
@@ -40,6 +43,46 @@ class LeafSizesTest {
                     .sync();
 
             assertThat(client.readLine()).startsWith("HMSG sourced ");
+        }
+    }
+
+    @Test
+    void shouldAllowBase64BeyondTheLimitOfTheServerButNotOfAnAccount() {
+        String encoded = "LMSG encoded " + ENCODED.length() + "\r\n" + ENCODED + "\r\n";
+        try (RawClient unlimited = server.connect("\"user\":\"b\",\"pass\":\"p\"");
+                LeafPeer ofUnlimited = LeafPeer.join(server, "M", ",\"user\":\"b\",\"pass\":\"p\"");
+                LeafPeer leaf = join()) {
+            unlimited.send("SUB * 1\r\n").expectSilenceUntilPong();
+            client.send("SUB * 1\r\n").expectSilenceUntilPong();
+
+            ofUnlimited.send(encoded);
+            leaf.send(encoded + "LMSG done 0\r\n\r\n");
+
+            unlimited.expect("MSG encoded 1 " + ENCODED.length());
+            client.expect("MSG done 1 0");
+        }
+    }
+
+    @Test
+    void shouldSendBeyondTheOwnLimitUntilTheOtherServerObjectsAndAgainAfterAReload() {
+        String header = "Nats-Stream-Source: S 1";
+        String smaller = withHeader("HMSG a", "Nats-A: 1", FULL);
+        try (LeafPeer origin = LeafPeer.join(server, "O", ",\"user\":\"a\",\"pass\":\"p\"")) {
+            try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {
+                origin.send(withHeader("HMSG a", header, FULL)).sync();
+                assertThat(leaf.readUntil(FULL)).contains(header);
+                leaf.send(VIOLATION).hangUp();
+            }
+
+            try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {
+                origin.send(smaller + "LMSG a 1024\r\n" + FULL + "\r\n").sync();
+                assertThat(leaf.readUntil(FULL)).doesNotContain("HMSG");
+
+                server.reload(CONF);
+                leaf.sync();
+                origin.send(smaller).sync();
+                assertThat(leaf.readUntil(FULL)).contains("Nats-A");
+            }
         }
     }
 
@@ -74,7 +117,7 @@ class LeafSizesTest {
         try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {
             client.send(large).expectSilenceUntilPong();
             leaf.readUntil(FULL);
-            leaf.send("-ERR 'Maximum Payload Violation'\r\n").hangUp();
+            leaf.send(VIOLATION).hangUp();
         }
 
         try (LeafPeer leaf = join().send("LS+ a\r\n").sync()) {

@@ -4,9 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +38,41 @@ class MixedServersTest {
             return to.send("PING\r\n").readUntil("PONG").contains("MSG " + subject);
         });
         to.send("UNSUB link\r\nPING\r\n").readUntil("PONG"); // more of them may be on their way
+    }
+
+    @Test
+    void shouldLoseOneConnectionToALeafNodeThatNamesNoPayloadLimit(@TempDir Path folder) {
+        TestServer hub = start(
+                true,
+                "hub",
+                "leafnodes { listen: \"127.0.0.1:-1\" }\njetstream { domain: hub, store_dir: \"" + folder + "\" }");
+        TestServer leaf = start(
+                false, "leaf", "leafnodes { remotes: [{ url: \"nats://127.0.0.1:" + hub.leafNodePort() + "\" }] }");
+        try (JetStreamWire local = new JetStreamWire(hub);
+                RawClient here = hub.connect();
+                RawClient there = leaf.connect()) {
+            local.stream("S", "'subjects':['s']");
+            local.publish("s", "x".repeat(900_000));
+            awaitLink(here, there, "before");
+            awaitLink(there, here, "back");
+            String get = "PUB $JS.hub.API.STREAM.MSG.GET.S inbox 9\r\n{\"seq\":1}\r\n";
+
+            there.send("SUB inbox 1\r\n" + get);
+            Await.until(
+                    "the close",
+                    () -> !((EmbeddedServer) hub)
+                            .broker()
+                            .view()
+                            .servers()
+                            .closedLeafNodes()
+                            .isEmpty());
+            awaitLink(here, there, "after");
+            awaitLink(there, here, "again");
+            there.send(get);
+
+            assertThat(there.readLine()).startsWith("MSG inbox");
+            assertThat(there.readLine()).contains("exceeds the max_payload of 1048576");
+        }
     }
 
     private static void exchange(TestServer first, TestServer second) {

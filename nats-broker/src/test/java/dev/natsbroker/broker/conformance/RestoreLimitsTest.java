@@ -189,6 +189,18 @@ class RestoreLimitsTest {
                 .contains("message sequence 1 exceeds maximum payload size");
     }
 
+    @ParameterizedTest
+    @CsvSource({"24, '\"messages\":1'", "128, exceeds maximum payload size"})
+    void shouldRestoreACapturedResponseThatBase64HasEnlarged(int kibibytes, String answer) {
+        assumeFalse(TestServer.isReference(), "nats-server has no such exception");
+        start("", "");
+        byte[] response =
+                Arrays.copyOf(bytes("{'type':'io.nats.jetstream.api.v1.stream_msg_get_response'"), kibibytes << 10);
+
+        assertThat(restore("memory", List.of(new ArchiveEntry(bytes("S.a"), 1, 1, new byte[0], response))))
+                .contains(answer);
+    }
+
     /** Deliveries carry the subject in a control line, also those to other servers. */
     @ParameterizedTest
     @ValueSource(strings = {"S.a b", "S.a\r\nPING", "S.a\tb", ""})

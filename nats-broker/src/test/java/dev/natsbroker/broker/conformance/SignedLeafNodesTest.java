@@ -80,6 +80,27 @@ class SignedLeafNodesTest {
     }
 
     @Test
+    void shouldKeepALearnedPayloadLimitWhenAnAccountIsUpdated() throws IOException {
+        assumeFalse(TestServer.isReference(), "nats-server learns no limit");
+        String login = ",\"jwt\":\"" + user("'bearer_token':true") + '"';
+        RawClient client = hub.logIn(TENANT);
+        try (LeafPeer leaf =
+                LeafPeer.join(hub.server(), "L", login).send("LS+ a\r\n").sync()) {
+            client.send("PUB a 5\r\nlarge\r\n");
+            leaf.readUntil("large");
+            leaf.send("-ERR 'Maximum Payload Violation'\r\n").hangUp();
+        }
+
+        hub.push(TENANT, OperatedServer.limits("'subs':1000"));
+
+        try (LeafPeer leaf =
+                LeafPeer.join(hub.server(), "L", login).send("LS+ a\r\n").sync()) {
+            client.send("PUB a 5\r\nlarge\r\nPUB a 4\r\ndone\r\n");
+            assertThat(leaf.readUntil("done")).doesNotContain("large");
+        }
+    }
+
+    @Test
     void shouldLimitTheSubscriptionsAndKeepTheConnection() throws IOException {
         LoginPeer leaf = join(Port.LEAF, user("'subs':2"), "");
         assertThat(outcome(leaf, "LS+ a\r\nLS+ b\r\n")).isEqualTo("PONG");

@@ -124,8 +124,30 @@ class VerifiedSenderTest {
     }
 
     @Test
-    void shouldAddTheHeaderBeyondMaxPayload() {
-        try (RawClient plain = server.connect("\"user\":\"a\",\"pass\":\"p\",\"headers\":true")) {
+    void shouldCountTheHeaderAgainstMaxPayloadInACluster() {
+        try (RawClient plain = server.connect("\"user\":\"a\",\"pass\":\"p\"")) {
+            plain.send("PUB orders.new 1000\r\n" + "x".repeat(1000) + "\r\n");
+
+            assertThat(plain.readUntilClosed()).contains("Maximum Payload Violation");
+        }
+    }
+
+    @Test
+    void shouldNameNobodyInAFullMessageOfALeafNodeInACluster() {
+        try (LeafPeer leaf = LeafPeer.join(server, "L", ",\"user\":\"a\",\"pass\":\"p\"");
+                RawClient plain = server.connect("\"user\":\"a\",\"pass\":\"p\",\"headers\":true")) {
+            plain.send("SUB orders.new 1\r\n").expectSilenceUntilPong();
+
+            leaf.send("LMSG orders.new 1000\r\n" + "x".repeat(1000) + "\r\n");
+
+            plain.expect("MSG orders.new 1 1000\r\n");
+        }
+    }
+
+    @Test
+    void shouldAddTheHeaderBeyondMaxPayloadWithoutACluster() {
+        try (TestServer single = EmbeddedServer.start(CONF.formatted("orders.>").replaceFirst("cluster .*", ""));
+                RawClient plain = single.connect("\"user\":\"a\",\"pass\":\"p\",\"headers\":true")) {
             plain.send("SUB orders.new 1\r\nPUB orders.new 1000\r\n" + "x".repeat(1000) + "\r\n");
 
             assertThat(plain.readUntil("x".repeat(1000))).contains(OF_A.strip());

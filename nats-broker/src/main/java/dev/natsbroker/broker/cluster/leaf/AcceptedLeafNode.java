@@ -261,9 +261,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     private void useLimits(UserIdentity user, Account account) {
         AccountLimits ofAccount = account.limits();
-        limitPayload(smaller(
-                nodes.maxPayload(),
-                smaller(ofAccount.maxPayload(), user.limits().maxPayload())));
+        limitPayload(smaller(ofAccount.maxPayload(), user.limits().maxPayload()));
         maxSubscriptions = smaller(
                 nodes.maxSubscriptions(),
                 smaller(ofAccount.maxSubscriptions(), user.limits().maxSubscriptions()));
@@ -288,12 +286,25 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                     + " of a message needs the permission to publish there");
             return null;
         }
-        return PermissionsHeader.LEAF_NODE.addTo(message, permissions, nodes.maxPayload());
+        Message restricted = PermissionsHeader.LEAF_NODE.addTo(message, permissions, nodes.maxPayload());
+        if (restricted != message && !hasSpace(restricted)) {
+            connection.logError("Dropped the request " + Subjects.quote(message.subjectText())
+                    + ": with the permissions of the leaf node it exceeds max_payload");
+            return null;
+        }
+        return restricted;
     }
 
+    /** A message without space for the header gets none: rejecting it would disconnect all clients of the leaf node. */
     @Override
     Message withSender(Message message, Router router) {
-        return Objects.requireNonNull(sender).applyTo(message, router);
+        Message verified = Objects.requireNonNull(sender).applyTo(message, router);
+        return hasSpace(verified) ? verified : super.withSender(message, router);
+    }
+
+    /** A nats-server or 0.4.0 behind a route or gateway would pass a larger message on to a leaf node, which closes its connection for it. */
+    private boolean hasSpace(Message enlarged) {
+        return enlarged.bodyLength() <= nodes.maxPayload() || !nodes.hasRoutesOrGateways();
     }
 
     @Override

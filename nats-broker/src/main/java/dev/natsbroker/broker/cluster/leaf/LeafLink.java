@@ -73,8 +73,7 @@ final class LeafLink implements LinkedSink {
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
-        this.limits = new RemoteLimits(
-                peer.info(), node.nodes.learnedLimits().of(peer, node.nodes.maxPayload()), node.maxControlLine());
+        this.limits = new RemoteLimits(peer.info(), node.nodes.learnedLimits().of(peer), node.maxControlLine());
         this.announced = new LeafInterest(peer, link, this::counts, importGroup());
     }
 
@@ -180,9 +179,12 @@ final class LeafLink implements LinkedSink {
         return isTooLarge(message) ? DeliveryDenial.TOO_LARGE : null;
     }
 
+    /** {@inheritDoc} An unknown limit is not put to the test for a trace, or if another member of a queue group can take the message. */
     @Override
     public boolean isTooLarge(Message message) {
-        return !limits.accepts(message);
+        return limits.payload().equals(PayloadLimit.UNKNOWN)
+                ? message.bodyLength() > node.nodes.maxPayload()
+                : !limits.accepts(message);
     }
 
     @Override
@@ -225,9 +227,9 @@ final class LeafLink implements LinkedSink {
     }
 
     private void withhold(Message message, QueueNames queues, DeliveryBatch batch) {
-        String reason = isTooLarge(message)
-                ? limits.payload().exceededBy(message)
-                : OversizedMessages.lineTooLong(limits.lineMax());
+        String reason = limits.accepts(message)
+                ? OversizedMessages.lineTooLong(limits.lineMax())
+                : limits.payload().exceededBy(message);
         Message notice = node.connection().oversized().withhold(message, peer.account(), reason, batch);
         if (notice != null && takesHeaders && fits(notice, queues)) {
             forward(notice, MessageSource.SYSTEM, queues, batch);

@@ -41,8 +41,8 @@ abstract class LeafNode extends PeerSession {
         super(connection);
         this.nodes = nodes;
         this.cluster = nodes.clusterOrServer();
-        this.payloadLimit = PayloadLimit.own(nodes.maxPayload());
-        this.bufferedMax = payloadLimit.largest();
+        this.payloadLimit = PayloadLimit.own(nodes.maxPayload(), AccountLimits.UNLIMITED);
+        this.bufferedMax = PayloadLimit.largest(nodes.maxPayload());
     }
 
     /** The name of this server's cluster when the connection was opened. */
@@ -70,11 +70,16 @@ abstract class LeafNode extends PeerSession {
         return RemoteLimits.announce(handshake, payloadLimit, maxControlLine());
     }
 
-    /** Sets what this side accepts. An established peer that knows such changes is told; the caller flushes. */
-    void limitPayload(int bytes) {
-        bufferedMax = Math.max(bufferedMax, PayloadLimit.own(nodes.maxPayload()).largest());
-        if (bytes != payloadLimit.bytes()) {
-            payloadLimit = PayloadLimit.own(bytes);
+    /**
+     * Sets what this side accepts. An established peer that knows such changes is told; the caller flushes.
+     *
+     * @param ofLogin the smaller limit of the account and the user; negative for none
+     */
+    void limitPayload(int ofLogin) {
+        bufferedMax = Math.max(bufferedMax, PayloadLimit.largest(nodes.maxPayload()));
+        PayloadLimit limit = PayloadLimit.own(nodes.maxPayload(), ofLogin);
+        if (!limit.equals(payloadLimit)) {
+            payloadLimit = limit;
             LeafPeer peer = peer();
             if (peer != null && PayloadLimit.isAnnouncedIn(peer.info())) {
                 connection.send(introduction().line("INFO"));
@@ -86,7 +91,7 @@ abstract class LeafNode extends PeerSession {
     void limitAnnounced(PeerHandshake said) {
         LeafLink established = link;
         if (established != null && PayloadLimit.isAnnouncedIn(said)) {
-            established.limits().payload(PayloadLimit.in(said, 0));
+            established.limits().payload(PayloadLimit.in(said));
         }
     }
 
@@ -116,7 +121,7 @@ abstract class LeafNode extends PeerSession {
         } else {
             established.updateAnnouncements();
             if (!established.limits().payload().hasAllowance()) {
-                established.limits().payload(nodes.learnedLimits().of(established.peer(), nodes.maxPayload()));
+                established.limits().payload(nodes.learnedLimits().of(established.peer()));
             }
         }
     }
@@ -289,7 +294,8 @@ abstract class LeafNode extends PeerSession {
         if (established != null && text.contains(ProtocolError.MAX_PAYLOAD.text())) {
             RemoteLimits limits = established.limits();
             if (!limits.payload().hasAllowance() && limits.largestSent() > 0) {
-                nodes.learnedLimits().add(established.peer(), limits.largestSent() - 1);
+                // Both sides mostly have the same limit, and each further guess would cost a connection.
+                nodes.learnedLimits().add(established.peer(), Math.min(limits.largestSent() - 1, nodes.maxPayload()));
             }
         }
     }

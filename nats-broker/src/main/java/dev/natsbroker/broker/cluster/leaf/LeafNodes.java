@@ -138,13 +138,19 @@ public final class LeafNodes implements AutoCloseable {
         return () -> {
             tls = ofPort;
             maxPayload = next.limits().maxPayloadBytes();
-            learnedLimits.clear();
             refresh();
             remotes.apply(wanted);
             compression = next.leafNodes().compression();
             host.reloadCompression(KIND);
             followExtension();
         };
+    }
+
+    /** Forgets the limits that other servers have revealed by closing a connection. Each may cost another one, so only the operator asks for it. */
+    public void forgetLearnedLimits() {
+        if (learnedLimits.clear()) {
+            refresh();
+        }
     }
 
     /** The listen address; null without a listener. */
@@ -218,6 +224,10 @@ public final class LeafNodes implements AutoCloseable {
     /** Whether other servers may be connected to this one by routes; leaf nodes that only share a cluster name are kept apart. */
     boolean hasRoutes() {
         return options.cluster().enabled();
+    }
+
+    boolean hasRoutesOrGateways() {
+        return hasRoutes() || options.gateway().enabled();
     }
 
     PeerLimits limits() {

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The payload limits that other servers have revealed only by closing a connection: nats-server and 0.4.0 announce neither that of an account
  * or user, nor their own as a leaf node. Without this, a dead letter or a source would close each new connection too. A limit is forgotten
- * when that server restarts, or this one reloads. Thread-safe.
+ * when that server restarts, or this one reloads its configuration. Thread-safe.
  */
 final class LearnedLimits {
     private static final int ENTRIES_MAX = 10_000;
@@ -17,10 +17,10 @@ final class LearnedLimits {
     private final Map<Key, Integer> limits = new ConcurrentHashMap<>();
 
     /** The limit for a new connection. */
-    PayloadLimit of(LeafPeer peer, int assumed) {
-        PayloadLimit named = PayloadLimit.in(peer.info(), assumed);
+    PayloadLimit of(LeafPeer peer) {
+        PayloadLimit named = PayloadLimit.in(peer.info());
         Integer learned = limits.get(keyOf(peer));
-        return learned == null || learned >= named.bytes() ? named : new PayloadLimit(learned, false);
+        return learned == null || learned >= named.bytes() ? named : PayloadLimit.exactly(learned);
     }
 
     /** Records that {@code peer} accepts at most {@code bytes}. */
@@ -31,8 +31,9 @@ final class LearnedLimits {
         limits.merge(keyOf(peer), bytes, Math::min);
     }
 
-    void clear() {
-        limits.clear();
+    /** Returns whether there was any. */
+    boolean clear() {
+        return limits.keySet().removeIf(key -> true);
     }
 
     private static Key keyOf(LeafPeer peer) {

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerLogin;
@@ -188,7 +189,7 @@ final class SolicitedLeafNode extends LeafNode {
 
     @Override
     void refresh() {
-        limitPayload(nodes.maxPayload());
+        limitPayload(AccountLimits.UNLIMITED);
         super.refresh();
     }
 

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.message.EncodedMessages;
 import dev.natsbroker.broker.message.ServerHeaders;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
@@ -36,11 +37,19 @@ final class RestoreChecks {
             throw rejection("message sequence " + message.sequence + " has an invalid subject");
         }
         long size = (long) message.headersLength + message.payloadLength;
-        long max = stream.host().maxPayload();
+        long max = payloadMax(stream, message);
         if (message.payloadLength > max || size > max + ServerHeaders.LENGTH_MAX) {
             throw rejection("message sequence " + message.sequence + " exceeds maximum payload size");
         }
         requireSpaceFor(stream, size + message.subjectLength);
+    }
+
+    /** A stream may have captured a response that holds another message. */
+    private static long payloadMax(Stream stream, NewMessage message) {
+        long max = stream.host().maxPayload();
+        return EncodedMessages.isOne(message.payload, message.payloadOffset, message.payloadLength)
+                ? EncodedMessages.sizeMax(max + ServerHeaders.LENGTH_MAX)
+                : max;
     }
 
     /** Fails unless the account and the server have space for {@code bytes} more, an unsigned number. */

@@ -26,6 +26,7 @@ public final class Settings {
                 limits.maxConnections(),
                 limits.maxControlLineBytes(),
                 limits.maxPayloadBytes(),
+                options.cluster().enabled() || options.gateway().enabled(),
                 new LinkLimits(
                         limits.maxPendingBytes(),
                         timing.writeDeadline().toNanos(),

@@ -224,6 +224,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return () -> changes.forEach(Runnable::run);
     }
 
+    /** Called after a reload of the configuration, but not after an update of an account. */
+    public void reloaded() {
+        leafNodes.forgetLearnedLimits();
+    }
+
     /** A server with an empty store follows its neighbors: its disk may have been replaced. */
     private Eligibility eligibility() {
         ClusterNode node = jetStreamCluster();
