@@ -6,12 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * The subjects of an account's streams, on whichever server of the JetStream cluster they run, and of its service imports. A stream that records
- * all subjects or inboxes does not count as capturing: it is meant to get what is sent to others. Thread-safe; only changes take a lock.
+ * The subjects of an account's streams, on whichever server of the JetStream cluster they run, those of its service imports, and those that a
+ * stream of an importing account stores. A stream that records all subjects or inboxes does not count as capturing: it is meant to get what is
+ * sent to others. Thread-safe; only changes take a lock.
  */
 public final class CapturedSubjects {
     private static final byte[] INBOXES = "_INBOX".getBytes(StandardCharsets.US_ASCII);
@@ -36,6 +39,12 @@ public final class CapturedSubjects {
     private final Map<String, OfStream> byStream = new HashMap<>();
     private final ConcurrentFilters ofStreams = new ConcurrentFilters();
     private final ConcurrentFilters ofSchedules = new ConcurrentFilters();
+
+    /** Importers take it while they hold their own {@link #changing}. It is a second lock, because accounts can import from each other. */
+    private final ReentrantLock changingImporters = new ReentrantLock();
+
+    private final ConcurrentFilters ofImporters = new ConcurrentFilters();
+    private volatile List<StreamImport> streamImports = List.of();
     private volatile ConcurrentFilters ofImports = new ConcurrentFilters();
     private volatile List<ImportedService> imports = List.of();
     private volatile boolean isPartial;
@@ -50,12 +59,46 @@ public final class CapturedSubjects {
                 // In this order, readers never miss a subject that stays.
                 now.capturing().forEach(ofStreams::add);
                 now.scheduling().forEach(ofSchedules::add);
+                tellExporters(streamImports, now, ConcurrentFilters::add);
+                tellExporters(streamImports, before, ConcurrentFilters::remove);
                 before.capturing().forEach(ofStreams::remove);
                 before.scheduling().forEach(ofSchedules::remove);
                 byStream.compute(name, (key, old) -> subjects.isEmpty() ? null : now);
             }
         } finally {
             changing.unlock();
+        }
+    }
+
+    /** Replaces all stream imports. */
+    public void ofStreamImports(List<StreamImport> now) {
+        changing.lock();
+        try {
+            for (OfStream stream : byStream.values()) {
+                tellExporters(now, stream, ConcurrentFilters::add);
+                tellExporters(streamImports, stream, ConcurrentFilters::remove);
+            }
+            streamImports = List.copyOf(now);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Gives each exporter the stream's subjects under its own names, so that it need not map the subject of a message. */
+    private static void tellExporters(
+            List<StreamImport> imports, OfStream stream, BiConsumer<ConcurrentFilters, byte[]> change) {
+        for (StreamImport imported : imports) {
+            CapturedSubjects exporter = imported.exporter().captured();
+            exporter.changingImporters.lock();
+            try {
+                stream.capturing()
+                        .map(imported.subjects().reversed()::mapFilter)
+                        .filter(Objects::nonNull)
+                        .filter(CapturedSubjects::isCapturing)
+                        .forEach(filter -> change.accept(exporter.ofImporters, filter));
+            } finally {
+                exporter.changingImporters.unlock();
+            }
         }
     }
 
@@ -85,6 +128,12 @@ public final class CapturedSubjects {
 
     /** Whether a stream or an import gets a message with this subject. Allocates nothing. */
     public boolean match(byte[] subject, int offset, int length) {
+        return isAnswered(subject, offset, length)
+                || (!isOfInboxes(subject, offset, length) && ofImporters.match(subject, offset, length));
+    }
+
+    /** Like {@link #match}, without the streams of importers, which do not respond in this account. */
+    boolean isAnswered(byte[] subject, int offset, int length) {
         return !isOfInboxes(subject, offset, length)
                 && (ofStreams.match(subject, offset, length) || ofImports.match(subject, offset, length));
     }
@@ -100,12 +149,12 @@ public final class CapturedSubjects {
 
     /** Whether a stream or an import gets any message that matches the valid {@code filter}. */
     public boolean overlap(byte[] filter) {
-        return ofStreams.overlap(filter) || ofImports.overlap(filter);
+        return streamsOverlap(filter) || ofImports.overlap(filter);
     }
 
-    /** Like {@link #overlap}, without the imports. */
+    /** Like {@link #overlap}, without the service imports. */
     public boolean streamsOverlap(byte[] filter) {
-        return ofStreams.overlap(filter);
+        return ofStreams.overlap(filter) || ofImporters.overlap(filter);
     }
 
     private static boolean isCapturing(byte[] filter) {

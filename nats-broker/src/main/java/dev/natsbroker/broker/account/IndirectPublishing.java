@@ -72,7 +72,7 @@ public final class IndirectPublishing {
         byte[] subject = request.subjectBuffer();
         int offset = request.subjectOffset();
         int length = request.subjectLength();
-        return isReserved(subject, offset, length) || account.captured().match(subject, offset, length);
+        return isReserved(subject, offset, length) || account.captured().isAnswered(subject, offset, length);
     }
 
     /**

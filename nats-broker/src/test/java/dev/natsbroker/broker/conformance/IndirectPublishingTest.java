@@ -31,6 +31,7 @@ class IndirectPublishingTest {
               A {
                 jetstream: enabled
                 exports: [{service: "$JS.API.>"}, {service: "TEAM.c.>"}, {stream: "deliver.C.>"}, {stream: "$JS.ACME.DELIVER.>"}]
+                mappings: {"alias.>": "ORDERS.>"}
                 imports: [{service: {account: B, subject: "$JS.API.>"}, to: "other.API.>"}]
                 users: [
                   {user: owner, password: p}
@@ -236,6 +237,46 @@ class IndirectPublishingTest {
 
         owner.api("STREAM.DELETE.ORDERS", "");
         assertThat(isRefused(Place.PUBLISH_ACK, "moved.new")).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseASubjectWhileAStreamOfAnImporterStoresIt(Place place) {
+        try (JetStreamWire importer = connect("c")) {
+            importer.stream("IN", "'subjects':['in.stored.>']");
+
+            assertThat(isRefused(place, "deliver.C.stored.x")).isTrue();
+            assertThat(isRefused(place, "deliver.C.live.x")).isFalse();
+
+            importer.api("STREAM.DELETE.IN", "");
+            assertThat(isRefused(place, "deliver.C.stored.x")).isFalse();
+        }
+    }
+
+    @Test
+    void shouldRepublishToTheClientsOfAnImporter() {
+        try (JetStreamWire importer = connect("c")) {
+            importer.stream("IN", "'subjects':['in.stored.>']");
+            int live = importer.listen("in.live.>");
+
+            assertThat(update(team, republishing("TEAM.>", "deliver.C.>"))).contains("needs the permission");
+            assertThat(update(team, republishing("TEAM.>", "deliver.C.live.>"))).isEmpty();
+            team.publish("TEAM.x", "one");
+
+            assertThat(importer.next(live).payload()).isEqualTo("one");
+        }
+    }
+
+    @Test
+    void shouldNotMapWhatTheServerPublishes() {
+        int unmapped = team.listen("alias.>");
+        assertThat(update(team, republishing("TEAM.>", "alias.>"))).isEmpty();
+
+        team.raw("PUB TEAM.x alias.ack 0\r\n\r\n");
+
+        assertThat(List.of(team.next(unmapped).subject(), team.next(unmapped).subject()))
+                .containsExactlyInAnyOrder("alias.x", "alias.ack");
+        assertThat(owner.state("ORDERS").path("messages").asInt(-1)).isZero();
     }
 
     @Test

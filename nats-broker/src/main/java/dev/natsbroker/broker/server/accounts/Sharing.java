@@ -162,6 +162,7 @@ final class Sharing {
             }
         }
         account.captured().ofImports(captured);
+        account.captured().ofStreamImports(streams);
         services.forEach(account.interest()::add);
         account.interest().importStreams(streams.isEmpty() ? null : new ImportedStreams(streams));
         if (before != null) {
