@@ -3,10 +3,10 @@ package dev.natsbroker.broker.account;
 import dev.natsbroker.broker.subject.ConcurrentFilters;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -36,7 +36,7 @@ public final class CapturedSubjects {
     }
 
     private final ReentrantLock changing = new ReentrantLock();
-    private final Map<String, OfStream> byStream = new HashMap<>();
+    private final Map<String, OfStream> byStream = new ConcurrentHashMap<>();
     private final ConcurrentFilters ofStreams = new ConcurrentFilters();
     private final ConcurrentFilters ofSchedules = new ConcurrentFilters();
 
@@ -126,6 +126,10 @@ public final class CapturedSubjects {
         return imports;
     }
 
+    List<StreamImport> streamImports() {
+        return streamImports;
+    }
+
     /** Whether a stream or an import gets a message with this subject. Allocates nothing. */
     public boolean match(byte[] subject, int offset, int length) {
         return isAnswered(subject, offset, length)
@@ -145,6 +149,13 @@ public final class CapturedSubjects {
     /** Whether a stream that allows schedules gets a message with this subject. Allocates nothing. */
     boolean takeSchedules(byte[] subject, int offset, int length) {
         return ofSchedules.match(subject, offset, length);
+    }
+
+    /** The names of the streams that allow schedules and store this subject. */
+    Stream<String> schedulingStreams(byte[] subject) {
+        return byStream.entrySet().stream()
+                .filter(stream -> stream.getValue().scheduling().anyMatch(filter -> Subjects.matches(filter, subject)))
+                .map(Map.Entry::getKey);
     }
 
     /** Whether a stream or an import gets any message that matches the valid {@code filter}. */

@@ -48,7 +48,7 @@ public final class IndirectPublishing {
     }
 
     /**
-     * The reply subject or schedule target that a leaf node may not name; null if there is none, and then it allocates nothing. The services of a
+     * The reply subject or subject of a schedule that a leaf node may not name; null if there is none, and then it allocates nothing. The services of a
      * leaf node have reply subjects below the server's prefixes, so only one that is captured or belongs to an API needs a permission.
      */
     public static byte @Nullable [] deniedForLeafNode(Permissions leafNode, Account account, Message message) {
@@ -65,7 +65,7 @@ public final class IndirectPublishing {
         if (isDenied) {
             return Arrays.copyOfRange(reply, offset, offset + length);
         }
-        return ScheduleTargets.deniedForLeafNode(leafNode, account, message);
+        return ScheduleSubjects.deniedForLeafNode(leafNode, account, message);
     }
 
     private static boolean isAnsweredByServer(Message request, Account account) {

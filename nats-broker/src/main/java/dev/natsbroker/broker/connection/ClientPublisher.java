@@ -2,7 +2,7 @@ package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.IndirectPublishing;
 import dev.natsbroker.broker.account.ResponseWatcher;
-import dev.natsbroker.broker.account.ScheduleTargets;
+import dev.natsbroker.broker.account.ScheduleSubjects;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.Message;
@@ -158,12 +158,12 @@ final class ClientPublisher {
 
     private boolean maySchedule(Message message, @Nullable Trace trace) {
         Permissions permissions = login.permissions();
-        byte[] target =
-                permissions == null ? null : ScheduleTargets.deniedForClient(permissions, login.account(), message);
-        if (target != null) {
-            denySubject(target, 0, target.length, trace);
+        byte[] denied =
+                permissions == null ? null : ScheduleSubjects.deniedForClient(permissions, login.account(), message);
+        if (denied != null) {
+            denySubject(denied, 0, denied.length, trace);
         }
-        return target == null;
+        return denied == null;
     }
 
     private boolean mayNameReply(Message message) {

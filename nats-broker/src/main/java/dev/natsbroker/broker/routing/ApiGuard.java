@@ -34,12 +34,13 @@ public final class ApiGuard {
         return false;
     }
 
-    /** Reports a schedule that was dropped, because the account that has sent it does not import its target. */
-    void refusedSchedule(String importer, byte[] target) {
+    /** Reports a schedule that was dropped, because the account that has sent it does not import a subject that it names. */
+    void refusedSchedule(String importer, byte[] subject) {
         if (isWarningDue()) {
-            log.warn("JetStream: nothing is published to " + Subjects.quote(target) + " for account '" + account
+            log.warn("JetStream: nothing is published for account '" + account
                     + "': a schedule from account '" + importer
-                    + "' is dropped, because that does not import the target; export and import it as a service");
+                    + "' is dropped, because that does not import " + Subjects.quote(subject)
+                    + "; export and import it as a service");
         }
     }
 

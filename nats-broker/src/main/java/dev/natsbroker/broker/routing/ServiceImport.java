@@ -2,7 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.IndirectPublishing;
-import dev.natsbroker.broker.account.ScheduleTargets;
+import dev.natsbroker.broker.account.ScheduleSubjects;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.FastBatchSubject;
@@ -99,9 +99,9 @@ public final class ServiceImport implements AccountBridge {
         if (request.isIndirect() && !guard.admits(subject, 0, length)) {
             return 0;
         }
-        byte[] target = ScheduleTargets.notImported(importer, exporter, request, subject, length);
-        if (target != null) {
-            guard.refusedSchedule(importer.name(), target);
+        byte[] denied = ScheduleSubjects.notImported(importer, exporter, request, subject, length);
+        if (denied != null) {
+            guard.refusedSchedule(importer.name(), denied);
             return 0;
         }
         Message imported = IndirectPublishing.imported(request, importer, exporter);

@@ -30,7 +30,7 @@ class IndirectPublishingTest {
             accounts {
               A {
                 jetstream: enabled
-                exports: [{service: "$JS.API.>"}, {service: "TEAM.c.>"}, {stream: "deliver.C.>"}, {stream: "$JS.ACME.DELIVER.>"}]
+                exports: [{service: "$JS.API.>"}, {service: "TEAM.c.>"}, {stream: "TEAM.live.>"}, {stream: "deliver.C.>"}, {stream: "$JS.ACME.DELIVER.>"}]
                 mappings: {"alias.>": "ORDERS.>"}
                 imports: [{service: {account: B, subject: "$JS.API.>"}, to: "other.API.>"}]
                 users: [
@@ -38,6 +38,9 @@ class IndirectPublishingTest {
                   {user: team, password: p, permissions: {
                     publish: ["$JS.API.*.*.TEAM", "$JS.API.*.*.TEAM.>", "$JS.API.CONSUMER.MSG.NEXT.TEAM.*", "$JS.ACK.TEAM.>", "TEAM.>", "SHARED.>"]
                     subscribe: {deny: "secret.>"}}}
+                  {user: sampler, password: p, permissions: {
+                    publish: ["TEAM.own.>", "$JS.API.DIRECT.GET.TEAM.TEAM.get.>"]
+                    subscribe: {allow: ["_INBOX.>", "TEAM.live.>"], deny: "TEAM.own.secret"}}}
                   {user: worker, password: p, permissions: {publish: "$JS.API.CONSUMER.>", subscribe: ["_INBOX.>", "jobs workers"]}}
                   {user: admin, password: p, permissions: {publish: {allow: "$JS.API.>", deny: "secret.>"}, subscribe: "_INBOX.>"}}
                 ]
@@ -54,11 +57,12 @@ class IndirectPublishingTest {
                   {service: {account: A, subject: "$JS.API.>"}, to: "$JS.a.API.>"}
                   {service: {account: A, subject: "TEAM.c.>"}, to: "a.>"}
                   {stream: {account: A, subject: "deliver.C.>"}, to: "in.>"}
+                  {stream: {account: A, subject: "TEAM.live.>"}, to: "live.>"}
                   {stream: {account: A, subject: "$JS.ACME.DELIVER.>"}}
                 ]
                 users: [
                   {user: c, password: p}
-                  {user: reader, password: p, permissions: {publish: ["$JS.a.API.CONSUMER.>", "a.own.>"], subscribe: ["_INBOX.>", "in.>"]}}
+                  {user: reader, password: p, permissions: {publish: ["$JS.a.API.CONSUMER.>", "a.own.>"], subscribe: ["_INBOX.>", "in.>", "live.own"]}}
                 ]
               }
             }
@@ -381,6 +385,95 @@ class IndirectPublishingTest {
                     .containsExactly("-ERR 'Permissions Violation for Publish to \"TEAM.c.x\"'");
             assertThat(reader.publish("a.own.s", schedule("TEAM.c.own.x"))).isEmpty();
             assertThat(importer.publish("a.x", "")).contains("\"seq\":3");
+        }
+    }
+
+    private static String[] cancel(String schedule) {
+        return new String[] {"Nats-Schedule-Next: purge", "Nats-Scheduler: " + schedule};
+    }
+
+    private static String[] sample(String source, String target) {
+        return new String[] {
+            "Nats-Schedule: @hourly", "Nats-Schedule-Target: " + target, "Nats-Schedule-Source: " + source
+        };
+    }
+
+    private static String violation(String subject) {
+        return "-ERR 'Permissions Violation for Publish to \"" + subject + "\"'";
+    }
+
+    @Test
+    void shouldLetAUserCancelOnlyTheSchedulesThatTheyCouldReplace() {
+        allowSchedules();
+        owner.publish("TEAM.job", "", schedule("TEAM.x"));
+        owner.publish("TEAM.own.job", "", schedule("TEAM.x"));
+        try (TraceClient sampler = new TraceClient(server, "sampler")) {
+            assertThat(sampler.publish("TEAM.own.x", cancel("TEAM.job"))).containsExactly(violation("TEAM.job"));
+            assertThat(sampler.publish("TEAM.own.x", cancel("TEAM.own.job"))).isEmpty();
+        }
+
+        assertThat(owner.api("STREAM.INFO.TEAM", "{'subjects_filter':'TEAM.>'}"))
+                .contains("\"TEAM.job\"")
+                .doesNotContain("\"TEAM.own.job\"");
+    }
+
+    @Test
+    void shouldLetAUserSampleOnlyTheSubjectsThatTheyHaveAccessTo() {
+        allowSchedules();
+        try (TraceClient sampler = new TraceClient(server, "sampler")) {
+            for (String source : List.of("TEAM.own.x", "TEAM.live.x", "TEAM.get.x")) {
+                assertThat(sampler.publish("TEAM.own.s", sample(source, "TEAM.own.copy")))
+                        .isEmpty();
+            }
+            for (String source : List.of("TEAM.x", "TEAM.own.secret")) {
+                assertThat(sampler.publish("TEAM.own.s", sample(source, "TEAM.own.copy")))
+                        .containsExactly(violation(source));
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepALeafNodeFromTheSchedulesAndSourcesOfOthers() {
+        allowSchedules();
+        int published = owner.listen("TEAM.own.*");
+        try (LeafPeer leaf = LeafPeer.join(server, "L", ",\"user\":\"sampler\",\"pass\":\"p\"")) {
+            for (String[] headers : List.of(cancel("TEAM.job"), sample("TEAM.x", "TEAM.own.copy"))) {
+                String block = "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
+                leaf.send("HMSG TEAM.own.s " + block.length() + ' ' + block.length() + "\r\n" + block + "\r\n");
+            }
+            leaf.send("LMSG TEAM.own.last 0\r\n\r\n");
+
+            assertThat(owner.next(published).subject()).isEqualTo("TEAM.own.last");
+        }
+    }
+
+    @Test
+    void shouldKeepAnImporterFromTheSchedulesAndSourcesThatItDoesNotImport() throws InterruptedException {
+        allowSchedules();
+        try (JetStreamWire importer = connect("c");
+                TraceClient reader = new TraceClient(server, "reader")) {
+            importer.post("a.x", "", cancel("TEAM.job"));
+            expectWarningAbout("TEAM.job");
+            importer.post("a.s", "", sample("TEAM.x", "TEAM.c.copy"));
+            assertThat(importer.publish("a.s", "", sample("TEAM.live.x", "TEAM.c.copy")))
+                    .contains("\"seq\":1");
+
+            assertThat(reader.publish("a.own.x", cancel("TEAM.c.s"))).containsExactly(violation("TEAM.c.s"));
+            assertThat(reader.publish("a.own.s", sample("TEAM.live.x", "TEAM.c.own.copy")))
+                    .containsExactly(violation("TEAM.live.x"));
+            assertThat(reader.publish("a.own.s", sample("TEAM.live.own", "TEAM.c.own.copy")))
+                    .isEmpty();
+            assertThat(reader.publish("a.own.x", cancel("TEAM.c.own.s"))).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldLetAClientForwardWhatARepeatingScheduleHasPublished() {
+        allowSchedules();
+        try (TraceClient sampler = new TraceClient(server, "sampler")) {
+            assertThat(sampler.publish(
+                            "TEAM.own.x", "Nats-Scheduler: TEAM.job", "Nats-Schedule-Next: 2030-01-01T00:00:00Z"))
+                    .isEmpty();
         }
     }
 

@@ -282,7 +282,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         }
         byte[] denied = IndirectPublishing.deniedForLeafNode(permissions, account, message);
         if (denied != null) {
-            connection.logError("Publish Violation - the reply subject or schedule target " + Subjects.quote(denied)
+            connection.logError("Publish Violation - the reply subject or schedule subject " + Subjects.quote(denied)
                     + " of a message needs the permission to publish there");
             return null;
         }
