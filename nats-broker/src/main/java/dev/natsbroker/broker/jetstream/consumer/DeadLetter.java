@@ -2,10 +2,12 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.HeaderLines;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -13,6 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -29,6 +32,8 @@ public record DeadLetter(byte[] headers, byte[] payload) {
     static final String STREAM = PREFIX + "Stream";
     static final String SEQUENCE = PREFIX + "Sequence";
     static final String CONSUMER = PREFIX + "Consumer";
+    static final String ACCOUNT = PREFIX + "Account";
+    static final String DOMAIN = PREFIX + "Domain";
     static final String SENDER = PREFIX + "Sender";
     static final String ORIGINAL_ID = PREFIX + "Msg-Id";
     static final String PATH = PublishHeader.DEAD_LETTER_PATH.headerName();
@@ -71,6 +76,23 @@ public record DeadLetter(byte[] headers, byte[] payload) {
     /** The consumer that it comes from; empty if it names none. */
     public String consumer() {
         return header(CONSUMER);
+    }
+
+    /**
+     * Whether it was written in another account or JetStream domain than that of {@code host}, or under their earlier names. Those of clients and
+     * of releases up to 0.4.0 do not tell: what a client's has of these headers is left from an earlier failure.
+     */
+    public boolean isForeignTo(StreamHost host) {
+        boolean isLocal = header(ACCOUNT).equals(host.account())
+                && header(DOMAIN).equals(Objects.requireNonNullElse(host.domain(), ""));
+        return !isLocal && !header(ACCOUNT).isEmpty() && !isByClient();
+    }
+
+    /** Its account and domain, for an error message. */
+    public String describeOrigin() {
+        String domain = header(DOMAIN);
+        return "account " + Subjects.quote(header(ACCOUNT))
+                + (domain.isEmpty() ? " without a domain" : " in domain " + Subjects.quote(domain));
     }
 
     /** The subject of the original; empty if it names none. */

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Composes the headers of a dead letter so that a stream accepts them, whatever the publisher has put into the original. */
@@ -30,7 +31,9 @@ final class DeadLetterHeaders {
 
     /** The dead letter of a message. */
     static DeadLetter describe(
-            StoredMessage message, String stream, String consumer, int deliveries, DeadLetterState.Failure failure) {
+            StoredMessage message, ConsumerContext context, int deliveries, DeadLetterState.Failure failure) {
+        String stream = context.streamName;
+        String consumer = context.name;
         DeadLetter original = DeadLetter.copyOf(message);
         byte[] headers = new DeadLetterHeaders()
                 .add(DeadLetter.ID, failure.id())
@@ -38,6 +41,8 @@ final class DeadLetterHeaders {
                 .add(DeadLetter.STREAM, stream)
                 .add(DeadLetter.SEQUENCE, Long.toString(message.sequence()))
                 .add(DeadLetter.CONSUMER, consumer)
+                .add(DeadLetter.ACCOUNT, context.host.account())
+                .addIfSet(DeadLetter.DOMAIN, Objects.requireNonNullElse(context.host.domain(), ""))
                 .add(DeadLetter.PREFIX + "Deliveries", Integer.toString(deliveries))
                 .add(DeadLetter.PREFIX + "Cause", failure.cause())
                 .add(DeadLetter.PATH, (original.header(DeadLetter.PATH) + ' ' + stream + '/' + consumer).strip())

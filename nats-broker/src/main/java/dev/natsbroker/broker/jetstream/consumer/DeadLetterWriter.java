@@ -200,11 +200,7 @@ final class DeadLetterWriter {
             context.exhaust(entry);
             schedule.run();
         } else {
-            send(
-                    held,
-                    DeadLetterHeaders.describe(
-                            message, context.streamName, context.name, pending.deliveries(entry), held.failure),
-                    target);
+            send(held, DeadLetterHeaders.describe(message, context, pending.deliveries(entry), held.failure), target);
         }
     }
 

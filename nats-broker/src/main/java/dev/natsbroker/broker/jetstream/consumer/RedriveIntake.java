@@ -46,6 +46,10 @@ final class RedriveIntake {
     }
 
     private RedriveOutcome consider(RedriveOffer offer, DeadLetter letter, boolean hasReceipt) {
+        // A receipt outlasts a new name of the domain, and a restore in another one.
+        if (!hasReceipt && letter.isForeignTo(context.host)) {
+            return skipped("has not written it");
+        }
         long sequence = letter.sequence();
         // In a stream that was created again, a later message may have the same sequence, subject and payload.
         boolean hasOriginal = context.store.read(sequence, original)

@@ -169,15 +169,12 @@ final class Redrive extends Operation<Redrive.State> {
 
     private OfferRound.Addressed offerOf(StoredLetter stored) {
         DeadLetter letter = stored.letter();
+        // A consumer on a server of release 0.4.0 does not look at where it comes from.
+        boolean isTrusted = selection.trusts(letter.subject()) && !letter.isForeignTo(stream.host());
         return new OfferRound.Addressed(
                 stored.sequence(),
                 letter.stream(),
-                new RedriveOffer(
-                        letter.consumer(),
-                        stored.digest(),
-                        letter,
-                        stored.timeNanos(),
-                        selection.trusts(letter.subject())));
+                new RedriveOffer(letter.consumer(), stored.digest(), letter, stored.timeNanos(), isTrusted));
     }
 
     private void answered(Map<Long, RedriveOutcome> outcomes, long begun) {
@@ -216,7 +213,8 @@ final class Redrive extends Operation<Redrive.State> {
                 }
                 case SKIPPED -> {
                     skipped++;
-                    lastSkip = "skipped message " + stored.sequence() + ": " + outcome.reason();
+                    lastSkip = "skipped message " + stored.sequence() + ": " + outcome.reason()
+                            + adviceOn(stored.letter());
                 }
                 case TAKEN, SETTLED -> taken.add(stored);
             }
@@ -226,6 +224,13 @@ final class Redrive extends Operation<Redrive.State> {
         ahead.headSet(next).clear();
         redriven += taken.size();
         removal.watch(taken);
+    }
+
+    private String adviceOn(DeadLetter skippedLetter) {
+        return skippedLetter.isForeignTo(stream.host())
+                ? ". It comes from " + skippedLetter.describeOrigin()
+                        + ", and a redrive stays in its account and domain: source it into a stream there, and redrive that"
+                : "";
     }
 
     private void pause(long taken, long begun) {
