@@ -120,6 +120,23 @@ class JnatsRedriveTest {
     }
 
     @Test
+    void shouldDeleteARedrivenMessageThatOnlyItsConsumerHas() throws InterruptedException {
+        create(",'retention':'workqueue'", DEAD_LETTERS);
+        client.publish("s.1", "s.2");
+        answerAll("+TERM");
+        client.redrive("");
+
+        assertThat(ExtensionClient.errorOf(client.ask("$JS.API.STREAM.MSG.DELETE.S", "{'seq':1,'no_erase':true}")))
+                .isEmpty();
+        assertThat(ExtensionClient.errorOf(client.ask("$JS.API.STREAM.MSG.DELETE.S", "{'seq':1}")))
+                .isEqualTo("no message found");
+        restart();
+
+        assertThat(answerAll("+ACK")).containsExactly("s.2");
+        awaitDeadLetters(1);
+    }
+
+    @Test
     void shouldChangeNothingInTheStream() throws InterruptedException {
         create(
                 ",'retention':'workqueue','max_msgs_per_subject':1,'republish':{'src':'s.>','dest':'again.>'}",

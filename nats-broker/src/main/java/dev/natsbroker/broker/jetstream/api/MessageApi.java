@@ -64,10 +64,7 @@ record MessageApi(ApiContext context, StreamAdmin admin) {
         request.requireBody();
         DeleteRequest what = request.read(DeleteRequest.class);
         return request.entry(STREAM)
-                .submit(consumers -> {
-                    consumers.deleteMessage(what.seq, !what.noErase);
-                    return consumers.stream().operations().whenDurable(true);
-                })
+                .submit(consumers -> consumers.deleteMessage(what.seq, !what.noErase))
                 .thenApply(done -> ApiResponse.success("stream_msg_delete_response"));
     }
 

@@ -210,6 +210,11 @@ public final class Consumer implements StreamListener {
         extensions.beforeDelete(sequence);
     }
 
+    /** Deletes its copy of a message that the stream no longer has; returns whether it had one. */
+    public boolean deleteCopy(long sequence) {
+        return extensions.deleteCopy(sequence);
+    }
+
     /** Its configuration, with the extensions that are in force. */
     public ConsumerConfig configInForce() {
         return Extensions.shown(context.stream.config(), config(), name());

@@ -147,6 +147,16 @@ final class ConsumerExtensions {
         }
     }
 
+    /** Ends a held or redriven message that the stream no longer has; returns whether there was one. */
+    boolean deleteCopy(long sequence) {
+        if (!context.isOpen || context.state.kept(sequence) == null) {
+            return false;
+        }
+        endKept(context.state.pending().find(sequence), "it was deleted");
+        context.state.log(context.consumerStore);
+        return true;
+    }
+
     /** Ends the held and redriven messages that a purge covers, also those that the stream no longer has. */
     void beforePurge(byte[] filter, long belowSequence) {
         if (!context.isOpen

@@ -348,19 +348,40 @@ public final class StreamConsumers {
         }
     }
 
-    /** Deletes a message at a client's request, also from the consumers that keep a copy; {@code erase} overwrites its bytes. */
-    public void deleteMessage(long sequence, boolean erase) {
+    /**
+     * Deletes a message at a client's request, also from the consumers that keep a copy; {@code erase} overwrites its bytes. Completes when the
+     * deletion is durable.
+     */
+    public CompletableFuture<Boolean> deleteMessage(long sequence, boolean erase) {
         StoredMessage message = new StoredMessage();
         StreamConfig config = stream.config();
-        if (!config.sealed()
-                && !config.denyDelete()
-                && !consumers.isEmpty()
-                && stream.store().readSubject(sequence, message)) {
+        boolean concernsConsumers = !config.sealed() && !config.denyDelete() && !consumers.isEmpty();
+        if (concernsConsumers && stream.store().readSubject(sequence, message)) {
             byte[] subject = Arrays.copyOfRange(message.buffer(), message.subjectOffset(), message.headersOffset());
             stream.listenersThatMayOverlap(SubjectFilter.of(subject))
                     .forEach(listener -> ((Consumer) listener).beforeDelete(sequence));
+        } else if (concernsConsumers) {
+            Set<ConsumerEntry> keepers = deleteCopies(sequence);
+            if (!keepers.isEmpty()) {
+                if (erase) {
+                    stream.operations().eraseRemoved(sequence);
+                }
+                return whenShown(keepers, true);
+            }
         }
         stream.operations().delete(sequence, erase);
+        return stream.operations().whenDurable(true);
+    }
+
+    /** Held and redriven messages outlast their removal from the stream. Returns the consumers that had this one. */
+    private Set<ConsumerEntry> deleteCopies(long sequence) {
+        Set<ConsumerEntry> keepers = new LinkedHashSet<>();
+        for (ConsumerEntry consumer : consumers.values()) {
+            if (consumer.consumer().deleteCopy(sequence)) {
+                keepers.add(consumer);
+            }
+        }
+        return keepers;
     }
 
     /** Deletes a consumer; completes when that is durable, and the messages that only it needed are gone. */

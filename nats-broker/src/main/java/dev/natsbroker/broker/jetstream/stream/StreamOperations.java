@@ -228,6 +228,11 @@ public final class StreamOperations {
         usage.flush();
     }
 
+    /** Erases what the files still hold of a message that was removed before. */
+    public void eraseRemoved(long sequence) {
+        store.eraseRemoved(sequence, sequence);
+    }
+
     private static RuntimeException missing(long sequence, StreamConfig config, WritableStore store) {
         if (config.storage() == StorageType.FILE) {
             if (sequence > store.lastSequence()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.Search;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,35 @@ class ErasedBytesTest {
         client.publish(stream, 1, 2);
         publishSecret(client, stream);
         client.publish(stream, 4, 5);
+    }
+
+    @Test
+    void shouldKeepNothingOfARedrivenMessageThatOnlyItsConsumerHas() throws IOException, InterruptedException {
+        try (ReplicatedCluster cluster = ReplicatedCluster.of(folder, 3)) {
+            ClusterClient client = cluster.connect("S1");
+            client.create("DEAD", 3, "");
+            client.create("QUEUE", 3, "'retention':'workqueue','metadata':{'broker.dead_letter':'DEAD.letter'}");
+            client.consumer("QUEUE", "c");
+            publishSecret(client, "QUEUE");
+            client.publish("QUEUE", 2, 2);
+            client.pull("QUEUE", "c", "").nextMessage(Await.LIMIT).term();
+            cluster.await(
+                    "it has left the queue",
+                    () -> client.info("QUEUE").at("/state/messages").asInt() == 1);
+            client.once("$BROKER.API.REDRIVE.START.DEAD", new Headers(), "");
+            cluster.await(
+                    "it is redriven",
+                    () -> client.once("$BROKER.API.REDRIVE.STATUS.DEAD", new Headers(), "")
+                                    .path("redriven")
+                                    .asInt()
+                            == 1);
+
+            client.ok("STREAM.MSG.DELETE.QUEUE", "{'seq':1}");
+            client.ok("STREAM.MSG.DELETE.DEAD", "{'seq':1}");
+
+            cluster.await("no file holds the message", () -> holders().isEmpty());
+            assertThat(client.contents("QUEUE")).containsExactly("message-2");
+        }
     }
 
     @Test
