@@ -14,6 +14,7 @@ import dev.natsbroker.broker.conformance.RestrictedPeer.Login;
 import dev.natsbroker.broker.conformance.RestrictedSetup.Limits;
 import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,8 +181,15 @@ class UserRestrictionsTest {
     private static void assertEndInTenSeconds(Map<ConnectionType, RestrictedPeer> peers, TestServer server) {
         server.advance(Duration.ofSeconds(11));
 
-        peers.forEach((port, peer) -> Await.success(
-                () -> "the end at " + port, () -> assertThat(peer.flush()).isFalse()));
+        peers.forEach((port, peer) -> Await.until("the end at " + port, () -> !isOpen(peer)));
+    }
+
+    private static boolean isOpen(RestrictedPeer peer) {
+        try {
+            return peer.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private <T extends AutoCloseable> T keep(T resource) {

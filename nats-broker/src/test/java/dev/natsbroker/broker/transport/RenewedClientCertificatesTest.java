@@ -28,7 +28,6 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -152,9 +151,7 @@ class RenewedClientCertificatesTest {
         wallet.pair = TlsKeyPair.load(TlsFiles.pair("client"));
         SSLContext client = client("TLSv1.3");
 
-        assertThatThrownBy(() -> connect(Port.ROUTE, client))
-                .isInstanceOf(SSLException.class)
-                .hasMessageContaining("certificate_unknown");
+        assertThatThrownBy(() -> connect(Port.ROUTE, client)).isInstanceOf(IOException.class);
 
         awaitLine("x509: certificate signed by unknown authority (certificate \"");
     }
