@@ -245,6 +245,16 @@ final class FaultPoints {
         }
 
         @Override
+        public long denials() {
+            return publisher.denials();
+        }
+
+        @Override
+        public @Nullable String sizeDenial() {
+            return publisher.sizeDenial();
+        }
+
+        @Override
         public long takeStallNanos() {
             return publisher.takeStallNanos();
         }
