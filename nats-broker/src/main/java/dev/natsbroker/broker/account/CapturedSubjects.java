@@ -142,6 +142,12 @@ public final class CapturedSubjects {
                 && (ofStreams.match(subject, offset, length) || ofImports.match(subject, offset, length));
     }
 
+    /** Like {@link #match}, without the service imports. */
+    boolean isStored(byte[] subject, int offset, int length) {
+        return !isOfInboxes(subject, offset, length)
+                && (ofStreams.match(subject, offset, length) || ofImporters.match(subject, offset, length));
+    }
+
     boolean isImported(byte[] subject, int offset, int length) {
         return ofImports.match(subject, offset, length);
     }

@@ -11,7 +11,7 @@ public record ShadowSink(Subscription receiver, StreamImport imported) implement
 
     @Override
     public boolean deliver(Message exported, Subscription shadow, DeliveryBatch batch) {
-        Message message = imported.admit(exported);
+        Message message = imported.admit(exported, receiver.sink());
         if (message
                 .isShownAsAnother()) { // a message delivered by a consumer keeps the subject that it was stored under
             return receiver.sink().deliver(message, receiver, batch);

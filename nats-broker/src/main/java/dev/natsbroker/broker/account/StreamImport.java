@@ -1,7 +1,10 @@
 package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.subject.SubjectPairing;
+import java.util.Arrays;
 
 /**
  * A stream imported from another account.
@@ -12,8 +15,29 @@ import dev.natsbroker.broker.subject.SubjectPairing;
  * @param allowsTrace whether traces show the receivers in the importing account
  */
 public record StreamImport(Account exporter, SubjectPairing subjects, Account importer, boolean allowsTrace) {
-    /** The message as the importer gets it: only an exporter that verifies senders keeps its clients from naming one. */
-    public Message admit(Message message) {
-        return exporter.verifiesSenders() ? message : importer.withoutClaimedSender(message);
+    /**
+     * The message as a receiver of the importer gets it. Only an exporter that verifies senders keeps its clients from naming one. And a stream
+     * would acknowledge in the importing account, where the publisher may not write to streams.
+     */
+    public Message admit(Message exported, MessageSink receiver) {
+        Message message = exporter.verifiesSenders() ? exported : importer.withoutClaimedSender(exported);
+        boolean aimsAtStream = message.hasReply()
+                && receiver.isInternal()
+                && !message.awaitsAck()
+                && importer.captured().isStored(message.buffer(), message.replyOffset(), message.replyLength());
+        return aimsAtStream ? withoutReply(message) : message;
+    }
+
+    private static Message withoutReply(Message message) {
+        int body = message.bodyOffset();
+        OutboundMessage copy = new OutboundMessage()
+                .addressedLike(message)
+                .reply(message.buffer(), 0, 0)
+                .body(
+                        Arrays.copyOfRange(message.buffer(), body, body + message.headersLength()),
+                        message.copyPayload());
+        copy.view().origin(message.origin());
+        copy.view().indirect(message.isIndirect());
+        return copy.view();
     }
 }

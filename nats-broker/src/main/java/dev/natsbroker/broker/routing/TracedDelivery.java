@@ -43,7 +43,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
             return offer(message, subscription, subscription, account);
         }
         StreamImport imported = shadow.imported();
-        Message there = export(imported.admit(message), imported);
+        Message there = export(imported.admit(message, shadow.receiver().sink()), imported);
         Subscription receiver = shadow.receiver();
         if (imported.allowsTrace()) {
             return offer(there, receiver, subscription, imported.importer().name());

@@ -258,6 +258,21 @@ class IndirectPublishingTest {
     }
 
     @Test
+    void shouldNotAcknowledgeIntoAStreamOfAnImporter() {
+        try (JetStreamWire importer = connect("c")) {
+            importer.stream("IN", "'subjects':['in.stored.>']");
+            importer.stream("OWN", "'subjects':['own.>']");
+            int acks = importer.listen("acks");
+
+            owner.raw("PUB deliver.C.stored.x own.x 3\r\none\r\nPUB deliver.C.stored.x acks 3\r\ntwo\r\n");
+
+            assertThat(importer.next(acks).payload()).contains("\"seq\":2");
+            assertThat(importer.stored("IN", 1).payload()).isEqualTo("one");
+            assertThat(importer.publish("own.x", "")).contains("\"seq\":1");
+        }
+    }
+
+    @Test
     void shouldRepublishToTheClientsOfAnImporter() {
         try (JetStreamWire importer = connect("c")) {
             importer.stream("IN", "'subjects':['in.stored.>']");
