@@ -132,8 +132,11 @@ public final class CapturedSubjects {
 
     /** Whether a stream or an import gets a message with this subject. Allocates nothing. */
     public boolean match(byte[] subject, int offset, int length) {
-        return isAnswered(subject, offset, length)
-                || (!isOfInboxes(subject, offset, length) && ofImporters.match(subject, offset, length));
+        return isAnswered(subject, offset, length) || isStoredByImporter(subject, offset, length);
+    }
+
+    boolean isStoredByImporter(byte[] subject, int offset, int length) {
+        return !isOfInboxes(subject, offset, length) && ofImporters.match(subject, offset, length);
     }
 
     /** Like {@link #match}, without the streams of importers, which do not respond in this account. */

@@ -108,6 +108,13 @@ public final class IndirectPublishing {
                 || account.captured().streamsOverlap(filter);
     }
 
+    /** Whether a service import takes messages of the filter to any account but {@code requester}. */
+    public static boolean leadsToThirdAccount(Account account, byte[] filter, @Nullable String requester) {
+        return account.captured().imports().stream()
+                .filter(service -> !service.exporter().name().equals(requester))
+                .anyMatch(service -> Subjects.collides(service.filter(), filter));
+    }
+
     /** A request as it enters the exporter's account. The permissions that it carries are about the importer's subjects, and do not apply there. */
     public static Message imported(Message request, Account importer, Account exporter) {
         // A server without JetStream reaches the account's own streams by way of the system account.

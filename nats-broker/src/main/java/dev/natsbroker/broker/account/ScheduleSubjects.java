@@ -2,6 +2,8 @@ package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.message.HeaderEdit;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScheduleSubjects {
     private static final Permissions UNRESTRICTED = Permissions.of(PermissionOptions.allowAll());
+
+    private static final HeaderEdit WITHOUT_CANCELLATION =
+            HeaderEdit.removing(HeaderGuard.of("Nats-Scheduler", "Nats-Schedule-Next"));
 
     private ScheduleSubjects() {}
 
@@ -54,6 +59,16 @@ public final class ScheduleSubjects {
         return null;
     }
 
+    /**
+     * A request that names a subject which is {@linkplain #notImported not imported}, without the headers that cancel a schedule. The message of
+     * every schedule that fires once has them, so it must reach a service. It stays as it is if a stream is known to take it for a cancellation.
+     */
+    public static Message withoutCancellation(Account exporter, Message request, byte[] subject, int length) {
+        return exporter.captured().takeSchedules(subject, 0, length)
+                ? request
+                : WITHOUT_CANCELLATION.applyIfClaimed(request);
+    }
+
     private static byte @Nullable [] denied(Permissions user, Account account, Message message, boolean mayLeave) {
         int at = ScheduleHeader.first(message);
         boolean mayCancel = at != ScheduleHeader.NONE && ScheduleHeader.mayCancel(message);
@@ -85,7 +100,9 @@ public final class ScheduleSubjects {
                 return false;
             }
         }
-        boolean mayBeStored = (mayLeave && !isImported) || account.captured().takeSchedules(subject, offset, length);
+        boolean mayBeStored = (mayLeave && !isImported)
+                || account.captured().takeSchedules(subject, offset, length)
+                || account.captured().isStoredByImporter(subject, offset, length);
         if (!mayBeStored) {
             return true;
         }

@@ -99,12 +99,17 @@ public final class ServiceImport implements AccountBridge {
         if (request.isIndirect() && !guard.admits(subject, 0, length)) {
             return 0;
         }
+        Message admitted = request;
         byte[] denied = ScheduleSubjects.notImported(importer, exporter, request, subject, length);
+        if (denied != null) {
+            admitted = ScheduleSubjects.withoutCancellation(exporter, request, subject, length);
+            denied = ScheduleSubjects.notImported(importer, exporter, admitted, subject, length);
+        }
         if (denied != null) {
             guard.refusedSchedule(importer.name(), denied);
             return 0;
         }
-        Message imported = IndirectPublishing.imported(request, importer, exporter);
+        Message imported = IndirectPublishing.imported(admitted, importer, exporter);
         return trace == null
                 ? send(imported, subject, length, router, null)
                 : sendTraced(imported, Arrays.copyOf(subject, length), router, trace);

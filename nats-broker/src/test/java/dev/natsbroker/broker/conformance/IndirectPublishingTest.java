@@ -526,8 +526,46 @@ class IndirectPublishingTest {
                     subject -> errorOf(importer.ask("$JS.a.API.CONSUMER.CREATE.ORDERS", push(subject)))
                             .isEmpty();
 
-            assertThat(List.of("$JS.ACME.DELIVER.x", "other.API.x")).allMatch(isAccepted);
-            assertThat(List.of(DELETE, "$KV.later.key", "TEAM.x")).noneMatch(isAccepted);
+            assertThat(isAccepted)
+                    .accepts("$JS.ACME.DELIVER.x")
+                    .rejects(DELETE, "$KV.later.key", "TEAM.x", "other.API.x");
+        }
+    }
+
+    @Test
+    void shouldLetAnotherAccountHaveDeliveriesByAServiceOfItsOwn() {
+        try (JetStreamWire exporter = connect("b")) {
+            assertThat(errorOf(exporter.ask("a.API.CONSUMER.CREATE.ORDERS", push("other.API.x"))))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void shouldCheckAScheduleThatAnImporterStores() {
+        try (JetStreamWire importer = connect("c");
+                TraceClient client = new TraceClient(server, "team")) {
+            importer.stream("IN", "'subjects':['live.>','payments.>'],'allow_msg_schedules':true");
+
+            assertThat(client.publish("TEAM.live.s", schedule("payments.x"))).containsExactly(violation("payments.x"));
+        }
+    }
+
+    @Test
+    void shouldPassTheMessageOfAScheduleToAServiceWithoutItsCancellation() {
+        try (TestServer leaf = TestServer.start("""
+                leafnodes { remotes: [{url: "nats://owner:p@127.0.0.1:%d", account: A}] }
+                accounts {
+                  A { exports: [{service: mail}], users: [{user: a, password: p}] }
+                  B { imports: [{service: {account: A, subject: mail}}], users: [{user: b, password: p}] }
+                }
+                """.formatted(server.leafNodePort()));
+                JetStreamWire service = new JetStreamWire(leaf.port(), "a", "p");
+                JetStreamWire importer = new JetStreamWire(leaf.port(), "b", "p")) {
+            int mail = service.listen("mail");
+
+            importer.post("mail", "due", "Order: 1", "Nats-Scheduler: jobs.1", "Nats-Schedule-Next: purge");
+
+            assertThat(service.next(mail).headers()).contains("Order: 1").doesNotContain("Nats-Schedule");
         }
     }
 

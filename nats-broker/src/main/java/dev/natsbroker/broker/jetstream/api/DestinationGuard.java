@@ -135,9 +135,10 @@ record DestinationGuard(ApiRequest request) {
                             ? "needs the permission to publish there, because a stream or a service can receive it"
                             : "needs the permission to publish or to subscribe there");
         }
-        // The deliveries to another account may well leave by a service import, or below $JS.
+        // The deliveries to another account may well leave by a service that it exports, or below $JS.
         boolean isTaken = what.equals(DELIVER)
                 ? IndirectPublishing.isStored(account(), bytes)
+                        || IndirectPublishing.leadsToThirdAccount(account(), bytes, request.requester())
                 : IndirectPublishing.isTakenByServer(account(), bytes);
         if (!isServerInbox && isOfOtherAccount() && isTaken) {
             throw rejection(

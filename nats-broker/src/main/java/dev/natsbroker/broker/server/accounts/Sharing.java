@@ -98,7 +98,11 @@ final class Sharing {
                             account.exports().stream().anyMatch(export -> export.latency() != null)));
         }
         shareJetStreamOfOthers(options);
-        boolean hasUnknownStreams = !options.leafNodes().remotes().isEmpty() || usesJetStreamOfOthers(options);
+        // The other servers of a hub may have leaf nodes that this one has not.
+        boolean isOfLargerHub = options.leafNodes().port() != 0
+                && (options.cluster().enabled() || options.gateway().enabled());
+        boolean hasUnknownStreams =
+                isOfLargerHub || !options.leafNodes().remotes().isEmpty() || usesJetStreamOfOthers(options);
         accounts.all().forEach(account -> account.captured().partial(hasUnknownStreams));
     }
 
