@@ -33,6 +33,13 @@ groups:
         annotations:
           summary: Server {{ $labels.instance }} shares its JetStream cluster with a release that is too old
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsJetStreamNotClustered
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="jetstream_not_clustered"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} runs JetStream apart from the other servers of its cluster
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsLinkMissing
         expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"gateway_missing|hub_missing|leaf_node_lost"}) > 0
         for: 5m

@@ -36,6 +36,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsServerTooOld"}', value: 1}]
+  - name: JetStreamNotClustered
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="jetstream_not_clustered",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="jetstream_not_clustered",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsJetStreamNotClustered"}', value: 1}]
   - name: LinkMissing
     interval: 1m
     input_series:
