@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A multiset of valid filters that any thread reads without a lock, while one thread at a time changes it. A reader finds every filter that is
  * in the set for the whole of its call.
  */
+@SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time writes
 public final class ConcurrentFilters {
     private static final byte[] STAR = {'*'};
     private static final byte[] REST = {'>'};
