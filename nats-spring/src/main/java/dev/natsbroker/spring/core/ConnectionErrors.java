@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.ConnectionName;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Consumer;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * connecting failed, while the cause is reported here. If the application's options have an error listener, it receives the errors instead of
  * the log. Thread-safe.
  */
-final class ConnectionErrors implements ErrorListener {
+final class ConnectionErrors implements ErrorListener, ConnectionName {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
 
     private final String name;
@@ -38,7 +39,8 @@ final class ConnectionErrors implements ErrorListener {
         this.onSlowConsumer = onSlowConsumer;
     }
 
-    String connectionName() {
+    @Override
+    public String connectionName() {
         return name;
     }
 

@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.OutboundFilter;
 import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.UUID;
 
 /**
  * Publishes in the form that they have on the wire, to pass the client library's outgoing queue as the payload of one message. The
@@ -11,7 +11,7 @@ import java.util.UUID;
  */
 final class PublishPack {
     /** Of the envelope. It never leaves the process, so that no subject that an application takes from its input can equal it. */
-    static final String SUBJECT = "_PACK." + UUID.randomUUID();
+    static final String SUBJECT = OutboundFilter.PACK_SUBJECT;
 
     /** Half of the client library's send buffer. */
     static final int CAPACITY = 32 * 1024;

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.core.PackedHeads;
-import dev.natsbroker.spring.core.PackedHeads.Head;
+import dev.natsbroker.spring.client.PackedHeadReader;
+import dev.natsbroker.spring.client.PackedHeadReader.Head;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ final class PackReader {
     private static final int NUMBERS_LENGTH_MAX = 128;
 
     private final Connection connection;
-    private final PackedHeads heads;
+    private final PackedHeadReader heads;
     private @Nullable PackOrigin lastOrigin;
     private long packs;
 
@@ -47,7 +47,7 @@ final class PackReader {
 
     PackReader(Connection connection) {
         this.connection = connection;
-        this.heads = new PackedHeads(connection.getOptions());
+        this.heads = new PackedHeadReader(connection.getOptions());
     }
 
     static boolean isPack(Message message) {

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.core.PackedHeads.Head;
+import dev.natsbroker.spring.client.PackedHeadReader.Head;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;

@@ -1,15 +1,19 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 
 /**
- * Stands between the client library's writer and a socket, and removes the envelope of each {@link PublishPack}. Only control lines are looked
+ * Stands between the client library's writer and a socket, and removes the envelope of each pack of publishes. Only control lines are looked
  * at; a payload is skipped by its size. Owned by the writer, which writes whole operations.
  */
-final class OutboundFilter {
-    private static final byte[] ENVELOPE = (PublishPack.SUBJECT + ' ').getBytes(StandardCharsets.US_ASCII);
+public final class OutboundFilter {
+    /** Of the envelope. It never leaves the process, so that no subject that an application takes from its input can equal it. */
+    public static final String PACK_SUBJECT = "_PACK." + UUID.randomUUID();
+
+    private static final byte[] ENVELOPE = (PACK_SUBJECT + ' ').getBytes(StandardCharsets.US_ASCII);
     private static final byte[] PUB = "PUB ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] HPUB = "HPUB ".getBytes(StandardCharsets.US_ASCII);
     private static final int LINE_END = 2;

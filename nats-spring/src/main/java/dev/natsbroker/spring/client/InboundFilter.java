@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client;
 
 import io.nats.client.Options;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

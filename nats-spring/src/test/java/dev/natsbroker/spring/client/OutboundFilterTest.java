@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,7 +41,7 @@ class OutboundFilterTest {
 
     @Test
     void shouldWriteAPackAsSinglePublishes() throws IOException {
-        String envelope = publish(PublishPack.SUBJECT, pack());
+        String envelope = publish(OutboundFilter.PACK_SUBJECT, pack());
 
         assertThat(written(envelope)).isEqualTo(SINGLES);
         assertThat(written("PING\r\n" + envelope + envelope + publish("e", "y") + envelope + "SUB f 1\r\n"))
@@ -53,14 +53,14 @@ class OutboundFilterTest {
         String headers = "NATS/1.0\r\ntraceparent:1\r\n\r\n";
         String sizes = headers.length() + " " + (headers.length() + pack().length());
 
-        assertThat(written("HPUB " + PublishPack.SUBJECT + ' ' + sizes + "\r\n" + headers + pack() + "\r\n"))
+        assertThat(written("HPUB " + OutboundFilter.PACK_SUBJECT + ' ' + sizes + "\r\n" + headers + pack() + "\r\n"))
                 .isEqualTo(SINGLES);
     }
 
     @Test
     void shouldLeaveOtherMessagesAloneWhateverTheyContain() throws IOException {
-        String operations = publish("a", "\r\n" + publish(PublishPack.SUBJECT, pack()))
-                + publish(PublishPack.SUBJECT + "x", pack());
+        String operations = publish("a", "\r\n" + publish(OutboundFilter.PACK_SUBJECT, pack()))
+                + publish(OutboundFilter.PACK_SUBJECT + "x", pack());
 
         assertThat(written(operations)).isEqualTo(operations);
     }

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client;
 
 import io.nats.client.Options;
 import java.io.ByteArrayOutputStream;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** Rewrites the beginning of a message that the client library cannot read, and logs what has changed. Used by one thread at a time. */
 final class MessageRepair {
-    private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
+    private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     private static final int LOGGED_CHANGES_MAX = 5;
 
@@ -30,9 +30,7 @@ final class MessageRepair {
     }
 
     static MessageRepair of(Options options) {
-        String name = options.getErrorListener() instanceof ConnectionErrors errors
-                ? errors.connectionName()
-                : String.valueOf(options.getConnectionName());
+        String name = ConnectionName.in(options);
         return new MessageRepair(name, options.getMaxControlLine(), System::nanoTime);
     }
 
