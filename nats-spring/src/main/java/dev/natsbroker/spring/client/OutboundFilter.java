@@ -19,7 +19,7 @@ public final class OutboundFilter {
     private static final int LINE_END = 2;
 
     /** The socket. */
-    interface Sink {
+    public interface Sink {
         void write(byte[] bytes, int length) throws IOException;
     }
 
@@ -27,11 +27,11 @@ public final class OutboundFilter {
     private byte[] kept = {};
     private int keptLength;
 
-    OutboundFilter(Sink sink) {
+    public OutboundFilter(Sink sink) {
         this.sink = sink;
     }
 
-    void write(byte[] bytes, int length) throws IOException {
+    public void write(byte[] bytes, int length) throws IOException {
         keptLength = 0;
         int afterEnvelope = 0;
         for (int at = 0; at < length; ) {

@@ -1,8 +1,9 @@
-package dev.natsbroker.spring.client;
+package dev.natsbroker.spring.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.client.OutboundFilter;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.time.Duration;
