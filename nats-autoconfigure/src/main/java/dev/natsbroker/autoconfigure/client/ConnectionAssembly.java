@@ -48,6 +48,6 @@ final class ConnectionAssembly {
                 properties.getStartupTimeout(),
                 properties.getReconnect().getDelay(),
                 properties.getDrainTimeout());
-        return new DefaultNatsConnectionFactory(name, options::options, settings);
+        return new DefaultNatsConnectionFactory(name, options::options, settings, options.jetStreamOptions());
     }
 }

@@ -72,6 +72,9 @@ public class NatsConnectionProperties {
     /** Reconnection settings. */
     private final Reconnect reconnect = new Reconnect();
 
+    /** Which JetStream the connection uses. */
+    private final JetStreamAddress jetstream = new JetStreamAddress();
+
     /** Additional jnats options, by property name without the prefix io.nats.client. */
     private Map<String, String> options = new LinkedHashMap<>();
 
@@ -223,6 +226,15 @@ public class NatsConnectionProperties {
         return ssl;
     }
 
+    /**
+     * Returns which JetStream the connection uses.
+     *
+     * @since 0.5.0
+     */
+    public JetStreamAddress getJetstream() {
+        return jetstream;
+    }
+
     public Reconnect getReconnect() {
         return reconnect;
     }
@@ -326,6 +338,35 @@ public class NatsConnectionProperties {
 
         public void setBufferSize(DataSize bufferSize) {
             this.bufferSize = bufferSize;
+        }
+    }
+
+    /**
+     * Which JetStream a connection uses, if not that of its server and account.
+     *
+     * @since 0.5.0
+     */
+    public static class JetStreamAddress {
+        /** JetStream domain to use, such as that of the hub behind a leaf node. */
+        private @Nullable String domain;
+
+        /** Prefix under which the JetStream API of another account is imported. An alternative to the domain. */
+        private @Nullable String apiPrefix;
+
+        public @Nullable String getDomain() {
+            return domain;
+        }
+
+        public void setDomain(@Nullable String domain) {
+            this.domain = domain;
+        }
+
+        public @Nullable String getApiPrefix() {
+            return apiPrefix;
+        }
+
+        public void setApiPrefix(@Nullable String apiPrefix) {
+            this.apiPrefix = apiPrefix;
         }
     }
 }

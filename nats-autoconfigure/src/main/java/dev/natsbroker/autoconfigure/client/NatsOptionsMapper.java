@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.AuthHandler;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,8 @@ import org.springframework.util.StringUtils;
 /** Maps the properties and details of one connection to options of the client library. Has no other state. */
 final class NatsOptionsMapper {
     private static final Logger log = LoggerFactory.getLogger(NatsOptionsMapper.class);
+
+    private static final String TOKEN = "[!-~&&[^.*>]]+";
 
     private final String connection;
     private final NatsConnectionProperties properties;
@@ -71,6 +75,45 @@ final class NatsOptionsMapper {
             mapServers(options);
             mapSsl(options);
         }
+    }
+
+    /**
+     * The domain or API prefix of the connection. An empty value is none, so that a profile can remove it.
+     *
+     * @throws InvalidNatsPropertiesException if both are set, or one cannot be part of a subject
+     */
+    JetStreamOptions jetStreamOptions() {
+        String domain = Objects.requireNonNullElse(properties.getJetstream().getDomain(), "");
+        String prefix = Objects.requireNonNullElse(properties.getJetstream().getApiPrefix(), "");
+        if (!domain.isEmpty() && !prefix.isEmpty()) {
+            throw new InvalidNatsPropertiesException(
+                    "jetstream.api-prefix",
+                    prefix,
+                    "jetstream.domain is set too, which stands for the prefix $JS." + domain
+                            + ".API; remove one of them",
+                    null);
+        }
+        if (!domain.matches(TOKEN + "|")) {
+            throw new InvalidNatsPropertiesException(
+                    "jetstream.domain",
+                    domain,
+                    "a domain is one token of printable ASCII, without '.', '*', '>' and spaces",
+                    null);
+        }
+        if (!prefix.matches("(" + TOKEN + "\\.)*(" + TOKEN + ")?")) {
+            throw new InvalidNatsPropertiesException(
+                    "jetstream.api-prefix",
+                    prefix,
+                    "a prefix is a subject of printable ASCII without wildcards, such as shop.JS.API",
+                    null);
+        }
+        if (!domain.isEmpty()) {
+            return JetStreamOptions.builder().domain(domain).build();
+        }
+        // jnats would put even the default prefix before the subjects of buckets.
+        return prefix.matches("|\\$JS\\.API\\.?")
+                ? JetStreamOptions.defaultOptions()
+                : JetStreamOptions.builder().prefix(prefix).build();
     }
 
     private void warnOfHalfAUser() {

@@ -121,6 +121,7 @@ public class NatsProperties extends NatsConnectionProperties {
         return cloudEvents;
     }
 
+    @Override
     public JetStream getJetstream() {
         return jetstream;
     }
@@ -140,7 +141,7 @@ public class NatsProperties extends NatsConnectionProperties {
     }
 
     /** Streams and consumers. */
-    public static class JetStream {
+    public static class JetStream extends JetStreamAddress {
         /** Time to wait for a stream to acknowledge a publish. */
         private Duration publishTimeout = Duration.ofSeconds(5);
 

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ServerInfo;
 import java.time.Duration;
 import java.util.Collection;
@@ -45,6 +46,10 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
     protected void doHealthCheck(Health.Builder builder) {
         Connection connection = connectionFactory.getConnectionIfPresent();
         builder.withDetail("connection", connectionFactory.getName());
+        JetStreamOptions jetStream = connectionFactory.getJetStreamOptions();
+        if (!jetStream.isDefaultPrefix()) {
+            builder.withDetail("jetStreamApi", jetStream.getPrefix() + ">");
+        }
         if (connectionFactory.isUnused()) {
             builder.unknown().withDetail("status", "not used yet");
             return;

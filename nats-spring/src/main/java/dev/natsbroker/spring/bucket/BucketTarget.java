@@ -110,7 +110,9 @@ public record BucketTarget(
         } catch (IOException silence) {
             return new NatsTimeoutException(
                     failure(what) + ": JetStream does not respond (" + e.getMessage()
-                            + "); check that it is enabled for this account and that its API is permitted",
+                            + "); check that it is enabled for this account and that its API"
+                            + (options == null || options.isDefaultPrefix() ? "" : " " + options.getPrefix() + ">")
+                            + " is permitted",
                     e);
         }
         return new NatsTimeoutException(failure(what) + ": " + e.getMessage() + "; the outcome is unknown", e);

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import java.lang.reflect.InvocationHandler;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Connection} proxy that can be injected before the connection exists. Each call is delegated to the factory's connection, waiting
- * for it if necessary; only querying the status and closing do not wait. Thread-safe.
+ * for it if necessary; only querying the status and closing do not wait. JetStream contexts get the factory's domain or API prefix.
+ * Thread-safe.
  */
 public final class ConnectionProxy implements InvocationHandler {
     private final NatsConnectionFactory factory;
@@ -39,7 +41,7 @@ public final class ConnectionProxy implements InvocationHandler {
             }
         }
         try {
-            return method.invoke(factory.getConnection(), arguments);
+            return method.invoke(JetStreamApi.bind(factory.getConnection(), factory.getJetStreamOptions()), arguments);
         } catch (InvocationTargetException e) {
             throw e.getTargetException();
         }

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.event.NatsConnectionEvent;
 import dev.natsbroker.spring.event.NatsSlowConsumerEvent;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Options;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ public final class DefaultNatsConnectionFactory
 
     private final String name;
     private final ConnectionSettings settings;
+    private final JetStreamOptions jetStreamOptions;
     private final ConnectionEvents events = new ConnectionEvents(this, this::renew);
     private final ConnectionCloser closer;
     private final CurrentConnection current;
@@ -50,7 +52,19 @@ public final class DefaultNatsConnectionFactory
      * @param options supplies the client library's options for each connection attempt; a custom error listener in them receives all errors
      */
     public DefaultNatsConnectionFactory(String name, Supplier<Options> options, ConnectionSettings settings) {
+        this(name, options, settings, JetStreamOptions.defaultOptions());
+    }
+
+    /**
+     * Creates a factory for a connection that uses the JetStream of another domain or account.
+     *
+     * @param jetStreamOptions names the domain or API prefix
+     * @since 0.5.0
+     */
+    public DefaultNatsConnectionFactory(
+            String name, Supplier<Options> options, ConnectionSettings settings, JetStreamOptions jetStreamOptions) {
         this.name = name;
+        this.jetStreamOptions = jetStreamOptions;
         this.settings = settings;
         this.closer = new ConnectionCloser(name, settings.drainTimeout());
         this.preparations = new Preparations(settings.waitTimeout());
@@ -73,6 +87,11 @@ public final class DefaultNatsConnectionFactory
     @Override
     public String getName() {
         return name;
+    }
+
+    @Override
+    public JetStreamOptions getJetStreamOptions() {
+        return jetStreamOptions;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.JetStreamStatusException;
@@ -35,7 +36,9 @@ public final class Fetch implements AutoCloseable {
         inbox.setPendingLimits(0, 0); // the request is the limit
         try {
             connection.publish(
-                    "$JS.API.CONSUMER.MSG.NEXT." + stream + "." + consumer, inbox.getSubject(), request.serialize());
+                    JetStreamApi.optionsOf(connection).getPrefix() + "CONSUMER.MSG.NEXT." + stream + "." + consumer,
+                    inbox.getSubject(),
+                    request.serialize());
         } catch (RuntimeException e) {
             close();
             throw e;

@@ -1,8 +1,10 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamOptions;
 import java.io.IOException;
 
 /** Translates rejected and unanswered JetStream API requests into exceptions. */
@@ -40,8 +42,12 @@ public final class JetStreamFailures {
         if (hasNoJetStream(connection)) {
             return notEnabled(what, e);
         }
+        JetStreamOptions options = JetStreamApi.optionsOf(connection);
+        String from = options.isDefaultPrefix() ? "" : " from " + options.getPrefix() + ">";
         return new NatsConnectionException(
-                what + " got no response: " + e.getMessage() + "; the connection is " + connection.getStatus(), e);
+                what + " got no response" + from + ": " + e.getMessage() + "; the connection is "
+                        + connection.getStatus(),
+                e);
     }
 
     /** Whether the same request may succeed later: there was no connection, no response or no leader, or the stream was overloaded or full. */
@@ -60,8 +66,10 @@ public final class JetStreamFailures {
         return errorCode == NOT_ENABLED_FOR_ACCOUNT || errorCode == NOT_ENABLED;
     }
 
+    /** The server of the connection need not have JetStream itself if the requests go to another domain. */
     static boolean hasNoJetStream(Connection connection) {
-        return connection.getStatus() == Connection.Status.CONNECTED
+        return JetStreamApi.optionsOf(connection).isDefaultPrefix()
+                && connection.getStatus() == Connection.Status.CONNECTED
                 && !connection.getServerInfo().isJetStreamAvailable();
     }
 

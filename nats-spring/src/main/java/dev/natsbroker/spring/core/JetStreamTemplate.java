@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.OutboundMessage;
@@ -134,7 +135,8 @@ public class JetStreamTemplate implements JetStreamOperations {
     @Override
     public <T extends @Nullable Object> T execute(ConnectionCallback<T> action) {
         try {
-            return action.doWith(connectionFactory.getConnection());
+            return action.doWith(
+                    JetStreamApi.bind(connectionFactory.getConnection(), connectionFactory.getJetStreamOptions()));
         } catch (RuntimeException e) {
             throw e;
         } catch (JetStreamApiException e) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import java.time.Duration;
 import org.springframework.util.StringUtils;
@@ -60,6 +61,8 @@ public final class LeaderWait {
     }
 
     static boolean isClustered(Connection connection) {
-        return StringUtils.hasLength(connection.getServerInfo().getCluster());
+        // Of another domain nothing is known.
+        return StringUtils.hasLength(connection.getServerInfo().getCluster())
+                || !JetStreamApi.optionsOf(connection).isDefaultPrefix();
     }
 }

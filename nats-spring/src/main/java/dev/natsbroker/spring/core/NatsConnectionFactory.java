@@ -2,6 +2,7 @@ package dev.natsbroker.spring.core;
 
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
+import io.nats.client.JetStreamOptions;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,16 @@ public interface NatsConnectionFactory {
         }
         Status status = connection.getStatus();
         return status == Status.DISCONNECTED ? Status.RECONNECTING : status;
+    }
+
+    /**
+     * Returns the JetStream domain or API prefix of this connection. Templates, listeners and buckets use it unless their own options name one.
+     * Pass it to jnats when you open a JetStream context on {@link #getConnection()}.
+     *
+     * @since 0.5.0
+     */
+    default JetStreamOptions getJetStreamOptions() {
+        return JetStreamOptions.defaultOptions();
     }
 
     /** Returns whether the connection has not been needed yet, so that it is neither established nor pending. */

@@ -23,6 +23,13 @@ public final class NatsHeaders {
     /** Stream of a dead letter's original message. */
     public static final String DEAD_LETTER_STREAM = "Nats-Dead-Letter-Stream";
 
+    /**
+     * JetStream domain of that stream, if it has one.
+     *
+     * @since 0.5.0
+     */
+    public static final String DEAD_LETTER_DOMAIN = "Nats-Dead-Letter-Domain";
+
     /** Stream sequence of a dead letter's original message. */
     public static final String DEAD_LETTER_SEQUENCE = "Nats-Dead-Letter-Sequence";
 

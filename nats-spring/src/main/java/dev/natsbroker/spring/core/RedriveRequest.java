@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.api.ServerInfo;
@@ -51,7 +52,7 @@ record RedriveRequest(String operation, String stream, String body, Duration tim
 
     @Override
     public RedriveStatus doWith(Connection connection) throws JsonParseException {
-        String subject = "$BROKER.API.REDRIVE." + operation + "." + stream;
+        String subject = prefixOf(connection) + "REDRIVE." + operation + "." + stream;
         Message response = request(connection, subject);
         JsonValue fields = JsonParser.parse(response.getData());
         JsonValue error = JsonValueUtils.readValue(fields, "error");
@@ -64,6 +65,11 @@ record RedriveRequest(String operation, String stream, String body, Duration tim
                     null);
         }
         return statusOf(fields);
+    }
+
+    /** {@code $JS.hub.API.} becomes {@code $BROKER.hub.API.}; a prefix that is not below {@code $JS} follows {@code $BROKER} whole. */
+    private static String prefixOf(Connection connection) {
+        return "$BROKER." + JetStreamApi.optionsOf(connection).getPrefix().replaceFirst("^\\$JS\\.", "");
     }
 
     private Message request(Connection connection, String subject) {

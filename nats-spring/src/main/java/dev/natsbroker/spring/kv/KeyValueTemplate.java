@@ -2,6 +2,7 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.LeaderWait;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -35,7 +36,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
     private final NatsConnectionFactory connections;
     private final PayloadConverters converters;
     private final BackOff updateBackOff;
-    private final @Nullable KeyValueOptions options;
+    private final KeyValueOptions options;
     private final Map<String, OpenBucket> opened = new ConcurrentHashMap<>();
 
     /** A call that needs the bucket. */
@@ -43,7 +44,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
         R run(OpenBucket bucket) throws IOException, JetStreamApiException, InterruptedException;
     }
 
-    /** Creates a template with the default JetStream API prefix and the default back-off: 20 retries, from 5 ms to 250 ms apart. */
+    /** Creates a template with the connection's JetStream domain and the default back-off: 20 retries, from 5 ms to 250 ms apart. */
     public KeyValueTemplate(NatsConnectionFactory connections, PayloadConverters converters) {
         this(connections, converters, defaultBackOff(), null);
     }
@@ -52,7 +53,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
      * Creates a template with the given back-off and options.
      *
      * @param updateBackOff the back-off for retrying a function-based update after a conflict
-     * @param options JetStream API prefix or domain, null for the default
+     * @param options JetStream API prefix or domain, null for that of the connection
      */
     public KeyValueTemplate(
             NatsConnectionFactory connections,
@@ -62,7 +63,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
         this.connections = connections;
         this.converters = converters;
         this.updateBackOff = updateBackOff;
-        this.options = options;
+        this.options = JetStreamApi.keyValueOptions(options, connections.getJetStreamOptions());
     }
 
     private static BackOff defaultBackOff() {
@@ -119,7 +120,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
     private static boolean createIfMissing(BucketTarget target, KeyValueConfiguration configuration)
             throws IOException, JetStreamApiException {
         Connection connection = target.connection();
-        LeaderWait wait = new LeaderWait(connection, CREATION_PATIENCE, 0);
+        LeaderWait wait = new LeaderWait(JetStreamApi.bind(connection, target.options()), CREATION_PATIENCE, 0);
         while (true) {
             try {
                 DefaultReplicas.create(connection, target.options(), configuration.getBackingConfig());

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.LeaderWait;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
@@ -35,28 +36,31 @@ final class OpenBucket {
     private static final String NOT_TAKEN = "Error Publishing: 503";
 
     private final BucketTarget target;
+    private final Connection bound;
     private final KeyValue keyValue;
     private final JetStream jetStream;
     private final KeyValueConfiguration configuration;
     private final String writePrefix;
 
-    private OpenBucket(BucketTarget target, @Nullable KeyValueOptions options)
+    private OpenBucket(BucketTarget target, KeyValueOptions options)
             throws IOException, JetStreamApiException, InterruptedException {
         this.target = target;
+        this.bound = JetStreamApi.bind(target.connection(), target.options());
         this.keyValue = target.connection().keyValue(target.bucket(), options);
         this.jetStream = target.connection().jetStream(target.options());
         this.configuration = keyValue.getStatus().getConfiguration();
         this.writePrefix = writePrefix(target, configuration.getMirror());
     }
 
-    static OpenBucket open(Connection connection, String bucket, @Nullable KeyValueOptions options) {
+    static OpenBucket open(Connection connection, String bucket, KeyValueOptions options) {
         BucketTarget target = target(connection, bucket, options);
         return target.call("open", () -> new OpenBucket(target, options));
     }
 
-    static BucketTarget target(Connection connection, String bucket, @Nullable KeyValueOptions options) {
-        JetStreamOptions jetStreamOptions = options == null ? null : options.getJetStreamOptions();
-        return new BucketTarget(KIND, bucket, NatsKeyValueUtil.toStreamName(bucket), connection, jetStreamOptions);
+    static BucketTarget target(Connection connection, String bucket, KeyValueOptions options) {
+
+        return new BucketTarget(
+                KIND, bucket, NatsKeyValueUtil.toStreamName(bucket), connection, options.getJetStreamOptions());
     }
 
     BucketTarget target() {
@@ -98,7 +102,7 @@ final class OpenBucket {
 
     private <R extends @Nullable Object> R repeat(
             String what, BucketTarget.Call<R> call, Predicate<IOException> isPassing) {
-        LeaderWait wait = new LeaderWait(connection(), patience(), 0);
+        LeaderWait wait = new LeaderWait(bound, patience(), 0);
         return target.call(what, () -> {
             while (true) {
                 try {

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.object;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.InvalidNameException;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.ObjectStoreOptions;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.ObjectStoreStatus;
@@ -25,9 +25,9 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
     private static final int STREAM_EXISTS = 10058;
 
     private final NatsConnectionFactory connections;
-    private final @Nullable ObjectStoreOptions options;
+    private final ObjectStoreOptions options;
 
-    /** Creates a template with the default JetStream API prefix. */
+    /** Creates a template with the connection's JetStream domain. */
     public ObjectStoreTemplate(NatsConnectionFactory connections) {
         this(connections, null);
     }
@@ -35,7 +35,7 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
     /** Creates a template with a custom JetStream API prefix or domain. */
     public ObjectStoreTemplate(NatsConnectionFactory connections, @Nullable ObjectStoreOptions options) {
         this.connections = connections;
-        this.options = options;
+        this.options = JetStreamApi.objectStoreOptions(options, connections.getJetStreamOptions());
     }
 
     @Override
@@ -85,7 +85,6 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
                 () -> target.connection().objectStoreManagement(options).getBucketNames());
     }
 
-    @Nullable
     ObjectStoreOptions options() {
         return options;
     }
@@ -95,9 +94,13 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
     }
 
     BucketTarget target(String bucket) {
-        JetStreamOptions jetStreamOptions = options == null ? null : options.getJetStreamOptions();
+
         return new BucketTarget(
-                KIND, bucket, NatsObjectStoreUtil.toStreamName(bucket), connections.getConnection(), jetStreamOptions);
+                KIND,
+                bucket,
+                NatsObjectStoreUtil.toStreamName(bucket),
+                connections.getConnection(),
+                options.getJetStreamOptions());
     }
 
     private static String requireName(String bucket) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.Fetch;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
@@ -158,7 +159,7 @@ final class PullLoop {
     }
 
     private Connection lookUp() throws IOException, JetStreamApiException {
-        Connection connection = connections.getConnection();
+        Connection connection = JetStreamApi.bind(connections.getConnection(), connections.getJetStreamOptions());
         ConsumerInfo info = connection.getConsumerContext(stream, consumer).getCachedConsumerInfo();
         long allowed = info == null ? 0 : info.getConsumerConfiguration().getMaxBytes();
         limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);

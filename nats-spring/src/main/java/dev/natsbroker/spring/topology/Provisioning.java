@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamNotEnabledException;
@@ -159,7 +160,7 @@ public abstract class Provisioning<D, I> {
         } catch (JetStreamApiException e) {
             throw refused(name, e);
         } catch (IOException e) {
-            throw JetStreamFailures.unanswered("Looking after " + name, connection, e);
+            throw JetStreamFailures.unanswered("Looking after " + name, JetStreamApi.bind(connection, options), e);
         } catch (IllegalStateException e) {
             throw new JetStreamException("Looking after " + name + " failed: " + e.getMessage(), 0, e);
         }

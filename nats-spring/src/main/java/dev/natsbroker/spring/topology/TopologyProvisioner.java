@@ -175,8 +175,9 @@ public final class TopologyProvisioner implements SmartLifecycle {
     }
 
     private void provision(Connection connection, Duration limit) {
-        JetStreamOptions options =
-                JetStreamOptions.builder().requestTimeout(limit).build();
+        JetStreamOptions options = JetStreamOptions.builder(connectionFactory.getJetStreamOptions())
+                .requestTimeout(limit)
+                .build();
         StreamProvisioning streams = new StreamProvisioning(connection, options, provision);
         ConsumerProvisioning<ConsumerDeclaration> consumers =
                 ConsumerProvisioning.ofDeclared(connection, options, provision);

@@ -3,7 +3,6 @@ package dev.natsbroker.spring.cloud.stream;
 import dev.natsbroker.spring.cloud.stream.inbound.BindingErrors;
 import dev.natsbroker.spring.cloud.stream.inbound.InputBindings;
 import dev.natsbroker.spring.cloud.stream.inbound.InputBindings.Failures;
-import dev.natsbroker.spring.cloud.stream.inbound.PolledDeadLetters;
 import dev.natsbroker.spring.cloud.stream.inbound.PolledFailures;
 import dev.natsbroker.spring.cloud.stream.outbound.OutputBindings;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
@@ -145,8 +144,7 @@ public final class NatsBinder
             ConsumerDestination destination,
             @Nullable String group,
             ExtendedConsumerProperties<NatsConsumerProperties> binding) {
-        String letters = inputs.deadLetterSubject(binding.getExtension());
-        return letters == null ? null : new PolledDeadLetters(letters);
+        return inputs.polledDeadLetters(binding.getExtension());
     }
 
     @Override

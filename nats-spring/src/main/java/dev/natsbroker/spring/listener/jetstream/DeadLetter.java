@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** A message that could not be processed, and the reason. */
 @SuppressWarnings("ArrayRecordComponent") // only carries the payload, never compared
 record DeadLetter(
+        String domain,
         String stream,
         String consumer,
         long sequence,
@@ -35,6 +36,7 @@ record DeadLetter(
     static DeadLetter of(Message message, Throwable cause) {
         NatsJetStreamMetaData about = message.metaData();
         return new DeadLetter(
+                "",
                 about.getStream(),
                 about.getConsumer(),
                 about.streamSequence(),
@@ -49,6 +51,7 @@ record DeadLetter(
     static DeadLetter of(MessageInfo message, String stream, String consumer, long deliveries) {
         byte[] payload = message.getData();
         return new DeadLetter(
+                "",
                 stream,
                 consumer,
                 message.getSeq(),
@@ -62,9 +65,17 @@ record DeadLetter(
                         + "' without an acknowledgement"));
     }
 
+    /** This dead letter of a stream in the given JetStream domain; an empty name for none. */
+    DeadLetter from(String origin) {
+        return new DeadLetter(
+                origin, stream, consumer, sequence, storedAt, subject, headers, payload, deliveries, cause);
+    }
+
     /** The message id by which the dead letter stream deduplicates this dead letter, and a redrive recognizes it as a client's. */
     String messageId() {
-        return ListenerMessageIds.ofDeadLetter(stream, consumer, ListenerMessageIds.position(sequence, storedAt));
+        // A mirror in another domain can have the name, the sequences and the times of its origin.
+        String origin = domain.isEmpty() ? stream : domain + "." + stream;
+        return ListenerMessageIds.ofDeadLetter(origin, consumer, ListenerMessageIds.position(sequence, storedAt));
     }
 
     /** The reason of a termination from which the server writes the same cause and message headers. */
@@ -103,6 +114,7 @@ record DeadLetter(
                 ? List.of()
                 : headers.entrySet().stream()
                         .filter(header -> !PublishInstructions.contains(header.getKey()))
+                        .filter(header -> !header.getKey().equals(NatsHeaders.DEAD_LETTER_DOMAIN))
                         .sorted(Comparator.comparing(DeadLetter::length))
                         .toList();
         for (Map.Entry<String, List<String>> header : own) {
@@ -119,6 +131,9 @@ record DeadLetter(
     private Headers identity() {
         Headers all = new Headers();
         all.put(NatsHeaders.DEAD_LETTER_SUBJECT, subject);
+        if (!domain.isEmpty()) {
+            all.put(NatsHeaders.DEAD_LETTER_DOMAIN, domain);
+        }
         all.put(NatsHeaders.DEAD_LETTER_STREAM, stream);
         all.put(NatsHeaders.DEAD_LETTER_SEQUENCE, Long.toString(sequence));
         all.put(NatsHeaders.DEAD_LETTER_CONSUMER, consumer);

@@ -4,11 +4,15 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.StreamInfo;
+import io.nats.client.support.JsonValueUtils;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +22,8 @@ public final class DeadLetterPublisher {
 
     private final String template;
     private final ConfirmedPublisher publisher;
+    private final JetStreamOptions options;
+    private volatile @Nullable String domain;
 
     /**
      * Creates a publisher.
@@ -28,6 +34,7 @@ public final class DeadLetterPublisher {
      */
     public DeadLetterPublisher(String template, JetStreamOptions options, Duration timeout) {
         this.template = template;
+        this.options = options;
         this.publisher = new ConfirmedPublisher(options, timeout);
     }
 
@@ -49,13 +56,33 @@ public final class DeadLetterPublisher {
      */
     void publish(Connection connection, DeadLetter letter) {
         String subject = letter.subject(template);
-        boolean stored = publishWithin(Long.MAX_VALUE, connection, subject, letter);
+        boolean stored =
+                publishWithin(Long.MAX_VALUE, connection, subject, letter.from(domainOf(connection, letter.stream())));
         if (!stored) {
             log.warn(
                     "Dead letter for {} is not stored: '{}' has subscribers, but no stream captures it",
                     letter,
                     subject);
         }
+    }
+
+    /** The domain that has the stream, which a prefix does not tell; empty if it has no name, or does not respond. */
+    private String domainOf(Connection connection, String stream) {
+        String known = domain;
+        if (known == null) {
+            try {
+                known = domainOf(connection.jetStreamManagement(options).getStreamInfo(stream));
+                domain = known;
+            } catch (IOException | JetStreamApiException | IllegalStateException e) {
+                log.debug("The dead letter names no domain, because stream '{}' did not tell it", stream, e);
+                return "";
+            }
+        }
+        return known;
+    }
+
+    static String domainOf(StreamInfo stream) {
+        return JsonValueUtils.readString(stream.getJv(), "domain", "");
     }
 
     /**

@@ -82,10 +82,10 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
             BatchLimits.check(consumer, settings);
         }
         this.consumer = consumer;
-        this.settings = settings;
+        this.settings = settings.on(connectionFactory);
         this.handlers = handlers;
         this.lag = new LagProbe(
-                connectionFactory, settings.jetStreamOptions().getPrefix(), consumer.stream(), new Measured());
+                connectionFactory, this.settings.jetStreamOptions().getPrefix(), consumer.stream(), new Measured());
         this.executor = new SimpleAsyncTaskExecutor("nats-js-" + settings.id() + "-");
     }
 

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.JetStreamApi;
+import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.JetStreamOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,26 @@ public record ListenerSettings(
         if (value < least) {
             throw new IllegalArgumentException(name + " is " + value + ", must be at least " + least);
         }
+    }
+
+    /** These settings, in the connection's domain unless they name one. */
+    ListenerSettings on(NatsConnectionFactory connection) {
+        return new ListenerSettings(
+                id,
+                ackMode,
+                concurrency,
+                prefetch,
+                batchSize,
+                batchWait,
+                progress,
+                errorHandler,
+                deadLetterSubject,
+                confirmTimeout,
+                shutdownTimeout,
+                startupFailurePolicy,
+                retryInterval,
+                pullExpires,
+                JetStreamApi.options(jetStreamOptions, connection.getJetStreamOptions()));
     }
 
     /** A builder for a listener of this name. */
@@ -165,7 +187,7 @@ public record ListenerSettings(
             return this;
         }
 
-        /** API prefix or domain. */
+        /** Sets the API prefix or domain; that of the connection if not set. */
         public Builder jetStreamOptions(JetStreamOptions value) {
             this.jetStreamOptions = value;
             return this;

@@ -66,7 +66,9 @@ final class MaxDeliveriesWatch {
     }
 
     void open() {
-        inbound.subscribe(SUBJECT + stream + "." + consumer, "dead-letters." + stream + "." + consumer);
+        // Listeners for consumers of the same names in two domains must not take each other's advisories.
+        String scope = options.isDefaultPrefix() ? "" : options.getPrefix();
+        inbound.subscribe(SUBJECT + stream + "." + consumer, "dead-letters." + scope + stream + "." + consumer);
     }
 
     void close() {
@@ -85,7 +87,9 @@ final class MaxDeliveriesWatch {
         long sequence = JsonValueUtils.readLong(fields, "stream_seq", 0);
         long deliveries = JsonValueUtils.readLong(fields, "deliveries", 0);
         ZonedDateTime sent = JsonValueUtils.readDate(fields, "timestamp");
-        while (!isDone(sequence, deliveries, sent) && !closed.await(retryInterval.toMillis(), TimeUnit.MILLISECONDS)) {
+        String domain = JsonValueUtils.readString(fields, "domain", "");
+        while (!isDone(domain, sequence, deliveries, sent)
+                && !closed.await(retryInterval.toMillis(), TimeUnit.MILLISECONDS)) {
             log.debug("Retrying the dead letter for message {} of stream '{}'", sequence, stream);
         }
     }
@@ -94,8 +98,14 @@ final class MaxDeliveriesWatch {
         return new String(advisory.getData(), StandardCharsets.UTF_8);
     }
 
-    private boolean isDone(long sequence, long deliveries, @Nullable ZonedDateTime sent) {
+    private boolean isDone(String domain, long sequence, long deliveries, @Nullable ZonedDateTime sent) {
         try {
+            JetStreamManagement jsm = connection.jetStreamManagement(options);
+            StreamInfo current = jsm.getStreamInfo(stream);
+            if (!domain.equals(DeadLetterPublisher.domainOf(current))) {
+                // Advisories cross leaf node connections, and this one is about a consumer of the same names there.
+                return true;
+            }
             if (server.areInForce()) {
                 counters.deadLettered.increment();
                 log.error(
@@ -106,9 +116,7 @@ final class MaxDeliveriesWatch {
                         consumer);
                 return true;
             }
-            JetStreamManagement jsm = connection.jetStreamManagement(options);
             MessageInfo message = jsm.getMessage(stream, sequence);
-            StreamInfo current = jsm.getStreamInfo(stream);
             if (sent != null && current.getCreateTime().isAfter(sent)) {
                 log.info("Stream '{}' was replaced; its former message {} cannot be dead-lettered", stream, sequence);
                 return true;

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;
@@ -99,7 +100,10 @@ final class OrderedSource implements MessageSource {
         } catch (JetStreamApiException e) {
             throw JetStreamFailures.refused("Creating the " + consumer.describe(), e);
         } catch (IOException e) {
-            throw JetStreamFailures.unanswered("Creating the " + consumer.describe(), connection, e);
+            throw JetStreamFailures.unanswered(
+                    "Creating the " + consumer.describe(),
+                    JetStreamApi.bind(connection, settings.jetStreamOptions()),
+                    e);
         }
     }
 

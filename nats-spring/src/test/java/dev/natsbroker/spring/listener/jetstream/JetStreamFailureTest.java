@@ -8,6 +8,7 @@ import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.Message;
@@ -38,6 +39,9 @@ class JetStreamFailureTest {
         calls.incrementAndGet();
         throw new IllegalStateException("no\nluck with " + text(message));
     }
+
+    @RegisterExtension
+    final LogCapture log = new LogCapture();
 
     @Test
     void shouldDeliverAgainUntilTheHandlerSucceeds() throws Exception {
@@ -201,6 +205,25 @@ class JetStreamFailureTest {
         await().until(() -> fixture.deadLetterCount() == 1);
         assertThat(calls).hasValue(2);
         fixture.awaitAllAcknowledged(1);
+    }
+
+    @Test
+    void shouldIgnoreTheAdvisoryOfAConsumerOfTheSameNamesInAnotherDomain() throws Exception {
+        // given
+        fixture.createStream().createDeadLetterStream();
+        fixture.start(
+                fixture.consumerSettings(),
+                fixture.settings().deadLetterSubject(fixture.deadLetters()),
+                this::failAlways);
+        String subject = "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES." + fixture.stream() + "." + fixture.consumer();
+
+        // when
+        fixture.connection().publish(subject, JetStreamFixture.bytes("{\"stream_seq\":71,\"domain\":\"leaf\"}"));
+        fixture.connection().publish(subject, JetStreamFixture.bytes("{\"stream_seq\":72}"));
+
+        // then
+        await().until(() -> log.lines().stream().anyMatch(line -> line.contains("message 72")));
+        assertThat(log.lines()).noneMatch(line -> line.contains("message 71"));
     }
 
     @Test

@@ -139,6 +139,15 @@ public final class InputBindings {
         return properties.isCore() ? null : settings(properties).deadLetterSubject();
     }
 
+    /** What publishes the dead letters of a polled binding; null if it has none. */
+    public @Nullable PolledDeadLetters polledDeadLetters(NatsConsumerProperties properties) {
+        String subject = deadLetterSubject(properties);
+        return subject == null
+                ? null
+                : new PolledDeadLetters(
+                        subject, factory.getConnections().get("").getJetStreamOptions());
+    }
+
     private static JetStreamErrorHandler redelivery(
             ExtendedConsumerProperties<NatsConsumerProperties> properties, Failures failures) {
         RetrySettings wanted = RedeliveryDecision.retries(properties);

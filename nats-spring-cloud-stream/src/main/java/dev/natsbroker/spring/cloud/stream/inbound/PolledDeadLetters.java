@@ -19,7 +19,11 @@ public final class PolledDeadLetters implements MessageHandler {
 
     /** Creates a handler for a dead letter subject, which supports the same placeholders as for listeners. */
     public PolledDeadLetters(String subject) {
-        this.letters = new DeadLetterPublisher(subject, JetStreamOptions.defaultOptions(), CONFIRM_TIMEOUT);
+        this(subject, JetStreamOptions.defaultOptions());
+    }
+
+    PolledDeadLetters(String subject, JetStreamOptions options) {
+        this.letters = new DeadLetterPublisher(subject, options, CONFIRM_TIMEOUT);
     }
 
     /** The message is acknowledged when this returns, and redelivered if the dead letter could not be published. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
 import dev.natsbroker.spring.core.ConnectionCallback;
 import dev.natsbroker.spring.core.JetStreamFailures;
@@ -10,7 +11,6 @@ import dev.natsbroker.spring.topology.StreamProvisioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
@@ -141,7 +141,7 @@ final class DestinationStreams {
 
     private StreamInfo provision(Connection connection, StreamWish wish) {
         StreamProvisioning streams =
-                new StreamProvisioning(connection, JetStreamOptions.defaultOptions(), wish.provision());
+                new StreamProvisioning(connection, JetStreamApi.optionsOf(connection), wish.provision());
         StreamInfo existing = streams.find(wish.name());
         if (existing == null) {
             return streams.provision(definition(wish));
