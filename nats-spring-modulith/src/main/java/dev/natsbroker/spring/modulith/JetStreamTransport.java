@@ -2,6 +2,7 @@ package dev.natsbroker.spring.modulith;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.NatsMessage;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -51,11 +53,17 @@ final class JetStreamTransport implements EventExternalizationTransport {
 
     @Override
     public CompletableFuture<?> externalize(Object payload, RoutingTarget target) {
-        StreamMessageSpec message = jetStream.to(subjectOf(payload, target)).payload(payload);
+        String key = target.getKey() == null ? null : evaluate(target.getKey(), payload);
+        StreamMessageSpec message =
+                jetStream.to(subjectOf(payload, target, key)).payload(payload);
+        Map<String, Object> headers =
+                payload instanceof Message<?> own ? own.getHeaders() : configuration.getHeadersFor(payload);
         if (!(payload instanceof Message<?>)) {
-            configuration
-                    .getHeadersFor(payload)
-                    .forEach((name, value) -> message.header(name, texts(value).toArray(String[]::new)));
+            CopiedHeaders.forEachToSend(
+                    headers, (name, value) -> message.header(name, texts(value).toArray(String[]::new)));
+        }
+        if (key != null && !key.isEmpty() && !CopiedHeaders.haveOwnKey(headers)) {
+            message.key(key);
         }
         return message.publishAsync().thenApply(JetStreamTransport::plain);
     }
@@ -71,10 +79,9 @@ final class JetStreamTransport implements EventExternalizationTransport {
     }
 
     /** The target, followed by the routing key if there is one, as tokens that subscribers and consumers can filter on. */
-    private String subjectOf(Object payload, RoutingTarget target) {
+    private String subjectOf(Object payload, RoutingTarget target, @Nullable String key) {
         String subject = evaluate(target.getTarget(), payload);
         Assert.state(subject != null, () -> "Target '" + target.getTarget() + "' of event " + payload + " is null");
-        String key = target.getKey() == null ? null : evaluate(target.getKey(), payload);
         return publishable(key == null || key.isEmpty() ? subject : subject + "." + key);
     }
 
@@ -100,7 +107,7 @@ final class JetStreamTransport implements EventExternalizationTransport {
                 : text;
     }
 
-    private static List<String> texts(@Nullable Object value) {
+    private static List<String> texts(Object value) {
         Collection<?> values = value instanceof Collection<?> several ? several : List.of(String.valueOf(value));
         return values.stream().map(String::valueOf).toList();
     }

@@ -156,6 +156,7 @@ class EventExternalizationTest {
         assertThat(paid.subject()).isEqualTo("orders.paid.de.7");
         assertThat(paid.header("Tenant")).isEqualTo(TENANT.toString());
         assertThat(paid.header("Tags")).isEqualTo("a");
+        assertThat(paid.header("Nats-Msg-Key")).isEqualTo("de.7");
         assertThat(published("orders.address").text()).isEqualTo("{\"kind\":\"address\"}");
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.config;
 import dev.natsbroker.spring.listener.jetstream.JetStreamBatchMethodHandler.ElementReader;
 import dev.natsbroker.spring.listener.method.InboundMessage;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Message;
@@ -61,7 +62,7 @@ final class BatchElements {
             if (parameter.resolve() == List.class) {
                 ResolvableType element = parameter.getGeneric(0);
                 if (element.resolve(Object.class) == Message.class) {
-                    return message -> message;
+                    return CopiedHeaders::mark;
                 }
                 boolean asMessage = element.resolve(Object.class) == org.springframework.messaging.Message.class;
                 ResolvableType payload = asMessage ? element.getGeneric(0) : element;

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
@@ -65,7 +66,7 @@ final class DefaultMessageSpec implements MessageSpec {
     @Override
     public MessageSpec headers(@Nullable Headers newHeaders) {
         if (newHeaders != null) {
-            newHeaders.forEach(ownHeaders()::put);
+            CopiedHeaders.toSend(newHeaders).forEach(ownHeaders()::put);
         }
         return this;
     }
@@ -104,10 +105,10 @@ final class DefaultMessageSpec implements MessageSpec {
     @Override
     public Message request() {
         OutboundMessage message = requestMessage();
-        return observe(
+        return CopiedHeaders.mark(observe(
                 NatsObservation.REQUEST,
                 message,
-                sent -> Requests.request(connection(), subject, sent.headers(), sent.body(), timeout));
+                sent -> Requests.request(connection(), subject, sent.headers(), sent.body(), timeout)));
     }
 
     @Override

@@ -10,6 +10,7 @@ import static io.nats.client.support.NatsJetStreamConstants.MSG_TTL_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_TARGET_HDR;
 
+import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.PublishAck;
@@ -87,7 +88,7 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     @Override
     public StreamMessageSpec headers(@Nullable Headers newHeaders) {
         if (newHeaders != null) {
-            newHeaders.forEach(ownHeaders()::put);
+            CopiedHeaders.toSend(newHeaders).forEach(ownHeaders()::put);
         }
         return this;
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.support.MessageKeys;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -20,8 +21,18 @@ public interface MessageSpec {
      */
     MessageSpec header(String name, String... values);
 
-    /** Sets all given headers; null means none, as in the client library. */
+    /** Sets all given headers, or none for null. Those of a received message that instruct the server, such as its id, are left out. */
     MessageSpec headers(@Nullable Headers headers);
+
+    /**
+     * Sets the key, which may be any text. Listeners read it as {@link NatsHeaders#MESSAGE_KEY}, and can be ordered by it.
+     *
+     * @throws IllegalArgumentException if it takes more than 32 KiB when it is percent-encoded
+     * @since 0.5.0
+     */
+    default MessageSpec key(String key) {
+        return header(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
+    }
 
     /** Sets the reply subject. Only for {@link #publish}; requests use their own inbox. */
     MessageSpec replyTo(String subject);

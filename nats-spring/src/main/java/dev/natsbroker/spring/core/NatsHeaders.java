@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.support.MessageKeys;
+
 /** Header names: those sent on the wire, and those that expose message metadata to listeners. */
 public final class NatsHeaders {
     /** Media type of the payload, on the wire. */
@@ -54,6 +56,14 @@ public final class NatsHeaders {
     /** Names of the original headers that were omitted from a dead letter for lack of space. */
     public static final String DEAD_LETTER_LEFT_OUT = "Nats-Dead-Letter-Left-Out";
 
+    /**
+     * The key of a message, which may be any text: set it on a message to publish, and read it from a received one. On the wire it is the header
+     * {@code Nats-Msg-Key}, percent-encoded.
+     *
+     * @since 0.5.0
+     */
+    public static final String MESSAGE_KEY = MessageKeys.TEXT_HEADER;
+
     /** Subject of a received message, for {@code @Header} arguments; never sent on the wire. */
     public static final String SUBJECT = "nats_subject";
 
@@ -78,7 +88,7 @@ public final class NatsHeaders {
     /** Bucket of a change, for {@code @Header} arguments; never sent on the wire. */
     public static final String BUCKET = "nats_bucket";
 
-    /** Key of a change, for {@code @Header} arguments; never sent on the wire. */
+    /** Key of a change in a bucket, for {@code @Header} arguments; never sent on the wire. */
     public static final String KEY = "nats_key";
 
     /** Revision (long) of a change, for {@code @Header} arguments; never sent on the wire. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
@@ -17,6 +19,7 @@ public final class ReceivedMessage<T> {
     private final Message message;
     private final PayloadConverters converters;
     private final Type type;
+    private volatile boolean isMarked;
 
     ReceivedMessage(Message message, PayloadConverters converters, Type type) {
         this.message = message;
@@ -38,8 +41,20 @@ public final class ReceivedMessage<T> {
         return message.getSubject();
     }
 
+    /**
+     * The key that the sender has given the message; null if it has none.
+     *
+     * @since 0.5.0
+     */
+    public @Nullable String getKey() {
+        return MessageKeys.in(message.getHeaders());
+    }
+
     /** The last value of a header; null if the message does not have it. */
     public @Nullable String getHeader(String name) {
+        if (name.equals(NatsHeaders.MESSAGE_KEY)) {
+            return getKey();
+        }
         Headers headers = message.getHeaders();
         return headers == null ? null : headers.getLast(name);
     }
@@ -56,6 +71,10 @@ public final class ReceivedMessage<T> {
 
     /** The client library's original message. */
     public Message getMessage() {
+        if (!isMarked) { // only once, because the application may change its headers
+            CopiedHeaders.mark(message);
+            isMarked = true;
+        }
         return message;
     }
 

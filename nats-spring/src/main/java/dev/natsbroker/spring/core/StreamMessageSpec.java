@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.support.MessageKeys;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -15,8 +16,18 @@ public interface StreamMessageSpec {
     /** Sets a header, replacing its previous values. */
     StreamMessageSpec header(String name, String... values);
 
-    /** Sets all given headers; null means none, as in the client library. */
+    /** Sets all given headers, or none for null. Those of a received message that instruct the server, such as its id, are left out. */
     StreamMessageSpec headers(@Nullable Headers headers);
+
+    /**
+     * Sets the key, which may be any text. Listeners read it as {@link NatsHeaders#MESSAGE_KEY}, and can be ordered by it.
+     *
+     * @throws IllegalArgumentException if it takes more than 32 KiB when it is percent-encoded
+     * @since 0.5.0
+     */
+    default StreamMessageSpec key(String key) {
+        return header(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
+    }
 
     /** Sets the message id for deduplication: within the stream's duplicate window, a second message with this id is not stored. */
     StreamMessageSpec messageId(String id);

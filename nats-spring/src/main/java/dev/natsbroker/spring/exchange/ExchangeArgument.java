@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.exchange;
 
 import dev.natsbroker.spring.core.MessageSpec;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -90,11 +91,7 @@ final class ExchangeArgument {
 
     private static void headers(@Nullable Object value, MessageSpec spec) {
         if (value instanceof Map<?, ?> map) {
-            map.forEach((key, each) -> {
-                if (key != null && each != null) {
-                    put(key.toString(), each, spec);
-                }
-            });
+            CopiedHeaders.forEachToSend(map, (name, each) -> put(name, each, spec));
         } else if (value instanceof io.nats.client.impl.Headers headers) {
             spec.headers(headers);
         }

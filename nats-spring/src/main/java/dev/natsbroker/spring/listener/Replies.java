@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -54,6 +55,7 @@ final class Replies {
             String subject =
                     target.hasVariables() ? target.expand(pattern.variablesOf(message.getSubject())) : target.subject();
             Headers headers = new Headers(reply.headers());
+            MessageKeys.inherit(message.getHeaders(), headers);
             observation.send(
                     subject, target.pattern(), headers, () -> publish(connection, subject, headers, reply.body()));
         }

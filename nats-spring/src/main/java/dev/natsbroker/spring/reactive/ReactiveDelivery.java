@@ -1,11 +1,14 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.core.NatsTimeoutException;
+import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -18,6 +21,7 @@ public final class ReactiveDelivery<T> {
     private final Message message;
     private final PayloadConverters converters;
     private final Class<T> type;
+    private volatile boolean isMarked;
 
     ReactiveDelivery(Message message, PayloadConverters converters, Class<T> type) {
         this.message = message;
@@ -34,8 +38,21 @@ public final class ReactiveDelivery<T> {
         return converters.read(message, type);
     }
 
+    /**
+     * The key that the sender has given the message; null if it has none.
+     *
+     * @since 0.5.0
+     */
+    public @Nullable String key() {
+        return MessageKeys.in(message.getHeaders());
+    }
+
     /** The client library's original message. */
     public Message message() {
+        if (!isMarked) { // only once, because the application may change its headers
+            CopiedHeaders.mark(message);
+            isMarked = true;
+        }
         return message;
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.reactive;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.core.ReplyThreads;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
 import java.util.concurrent.Executor;
@@ -60,6 +61,10 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
 
     @Override
     public Flux<Message> receive(String subject, @Nullable String queueGroup) {
+        return messages(subject, queueGroup).map(CopiedHeaders::mark);
+    }
+
+    private Flux<Message> messages(String subject, @Nullable String queueGroup) {
         return PushedFlux.create(
                 sink -> sink.onDispose(new FluxSubscription(connections.getConnection(), subject, queueGroup, sink)),
                 buffer,
@@ -69,12 +74,12 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
 
     @Override
     public <T> Flux<T> subscribe(String subject, Class<T> type) {
-        return receive(subject, null).map(message -> read(message, type));
+        return messages(subject, null).map(message -> read(message, type));
     }
 
     @Override
     public <T> Flux<T> subscribe(String subject, String queueGroup, Class<T> type) {
-        return receive(subject, queueGroup).map(message -> read(message, type));
+        return messages(subject, queueGroup).map(message -> read(message, type));
     }
 
     private <T> T read(Message message, Class<T> type) {

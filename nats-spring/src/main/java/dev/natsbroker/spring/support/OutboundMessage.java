@@ -9,7 +9,6 @@ import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
@@ -20,7 +19,7 @@ import org.springframework.messaging.MessageHeaders;
  *
  * <p>A value becomes the payload. A Spring {@link Message} supplies both: its payload, and those of its headers that are strings, numbers,
  * booleans or collections of them. Headers that begin with {@code nats_}, and Spring's {@code id} and {@code timestamp}, are local metadata
- * and are not sent.
+ * and are not sent. Nor are the instructions for the server that were {@linkplain CopiedHeaders copied} from a received message.
  *
  * @param body the payload; not copied
  * @param headers the headers, null for none
@@ -28,7 +27,6 @@ import org.springframework.messaging.MessageHeaders;
 @SuppressWarnings("ArrayRecordComponent") // only carries the array, never compared
 public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     private static final String CONTENT_TYPE = "Content-Type";
-    private static final String LOCAL_PREFIX = "nats_";
 
     /**
      * Creates the message for a value or a Spring message.
@@ -47,7 +45,8 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
 
     private static OutboundMessage create(
             @Nullable String subject, @Nullable Object value, @Nullable Headers headers, PayloadConverters converters) {
-        Headers given = value instanceof Message<?> message ? merge(message.getHeaders(), headers) : headers;
+        Headers own = headers == null ? null : CopiedHeaders.toSend(headers);
+        Headers given = value instanceof Message<?> message ? merge(message.getHeaders(), own) : own;
         String givenType = MediaTypes.in(given);
         Payload payload =
                 converters.write(value instanceof Message<?> message ? message.getPayload() : value, givenType);
@@ -108,19 +107,17 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     }
 
     private static void copy(MessageHeaders from, Headers to) {
-        for (Map.Entry<String, Object> header : from.entrySet()) {
-            String name = header.getKey();
+        CopiedHeaders.forEachToSend(from, (name, value) -> {
             if (name.equals(MessageHeaders.CONTENT_TYPE)) {
-                putHeader(to, CONTENT_TYPE, List.of(header.getValue().toString()));
+                putHeader(to, CONTENT_TYPE, List.of(value.toString()));
             } else if (!isLocal(name)) {
-                put(to, name, header.getValue());
+                put(to, name, value);
             }
-        }
+        });
     }
 
     private static boolean isLocal(String name) {
-        return name.startsWith(LOCAL_PREFIX)
-                || name.equals(MessageHeaders.ID)
+        return name.equals(MessageHeaders.ID)
                 || name.equals(MessageHeaders.TIMESTAMP)
                 || name.equals(MessageHeaders.REPLY_CHANNEL)
                 || name.equals(MessageHeaders.ERROR_CHANNEL);
@@ -138,11 +135,15 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     }
 
     /**
-     * Sets a header.
+     * Sets a header. The value of {@link MessageKeys#TEXT_HEADER} is encoded, and becomes the key.
      *
      * @throws IllegalArgumentException if the header is not valid in NATS (ADR-4)
      */
     public static void putHeader(Headers to, String name, List<String> values) {
+        if (name.equals(MessageKeys.TEXT_HEADER) && !values.isEmpty()) {
+            to.put(MessageKeys.WIRE_HEADER, MessageKeys.encode(values.get(0)));
+            return;
+        }
         try {
             to.put(name, values);
         } catch (IllegalArgumentException e) {

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.transaction;
 
 import static io.nats.client.support.NatsJetStreamConstants.MSG_ID_HDR;
 
+import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
@@ -26,7 +27,7 @@ public final class DeferredMessages {
         requireLiteral(subject);
         Headers own = new Headers();
         if (headers != null) {
-            headers.forEach((name, values) -> OutboundMessage.putHeader(own, name, values));
+            CopiedHeaders.toSend(headers).forEach((name, values) -> OutboundMessage.putHeader(own, name, values));
         }
         if (!StringUtils.hasText(own.getFirst(MSG_ID_HDR))) {
             own.put(MSG_ID_HDR, UUID.randomUUID().toString());

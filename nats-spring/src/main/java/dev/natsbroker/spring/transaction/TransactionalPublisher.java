@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.transaction;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
@@ -46,30 +47,36 @@ public final class TransactionalPublisher {
         return new TransactionalPublisher(converters, outbox);
     }
 
-    /** Publishes a value to a subject, which is also its ordering key. */
+    /** Publishes a value to a subject, which orders it unless it is a Spring {@code Message} with a key. */
     public void publish(String subject, @Nullable Object value) {
         publish(subject, value, null);
     }
 
     /**
-     * Publishes a value, or a Spring {@code Message}, with additional headers to a subject, which is also its ordering key; the content type is
-     * added if it is missing.
+     * Publishes a value, or a Spring {@code Message}, with additional headers to a subject, which orders it unless it has a key; the content
+     * type is added if it is missing.
      *
      * @throws IllegalArgumentException if the subject or a header is not valid
      * @throws NatsException if the message is too large, or if there is neither a transaction nor an outbox table and publishing fails
      */
     public void publish(String subject, @Nullable Object value, @Nullable Headers headers) {
-        publishInOrder(subject, subject, value, headers);
+        OutboundMessage message = OutboundMessage.to(subject, value, headers, converters);
+        String key = MessageKeys.in(message.headers());
+        outbox.add(key == null ? subject : key, DeferredMessages.of(subject, message.headers(), message.body()));
     }
 
-    /** Publishes a value to a subject, after the earlier messages with this key, whatever their subjects. The key is not sent. */
+    /**
+     * Publishes a value to a subject, after the earlier messages with this key, whatever their subjects. The key is sent with the message, so
+     * that listeners can keep that order; one that takes more than 32 KiB when it is percent-encoded is sent as its hash.
+     */
     public void publishInOrder(String key, String subject, @Nullable Object value) {
         publishInOrder(key, subject, value, null);
     }
 
-    /** The same as {@link #publish(String, Object, Headers)} with an ordering key. */
+    /** The same as {@link #publish(String, Object, Headers)} with a key, which replaces one in the headers. */
     public void publishInOrder(String key, String subject, @Nullable Object value, @Nullable Headers headers) {
         OutboundMessage message = OutboundMessage.to(subject, value, headers, converters);
-        outbox.add(key, DeferredMessages.of(subject, message.headers(), message.body()));
+        Headers keyed = new Headers(message.headers()).put(MessageKeys.WIRE_HEADER, MessageKeys.encodeOrHash(key));
+        outbox.add(key, DeferredMessages.of(subject, keyed, message.body()));
     }
 }

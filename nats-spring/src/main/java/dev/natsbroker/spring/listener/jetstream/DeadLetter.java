@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.PublishInstructions;
 import io.nats.client.Message;
 import io.nats.client.api.MessageInfo;
@@ -100,7 +101,7 @@ record DeadLetter(
 
     /**
      * Returns the original headers plus the dead letter headers, within {@code limit} bytes. To fit, the longest original headers are omitted
-     * and listed by name, and finally the exception message. The headers that identify the message are always included.
+     * and listed by name, then the key, and finally the exception message. The headers that identify the message are always included.
      */
     Headers headersWithin(long limit) {
         Headers all = identity();
@@ -115,7 +116,7 @@ record DeadLetter(
                 : headers.entrySet().stream()
                         .filter(header -> !PublishInstructions.contains(header.getKey()))
                         .filter(header -> !header.getKey().equals(NatsHeaders.DEAD_LETTER_DOMAIN))
-                        .sorted(Comparator.comparing(DeadLetter::length))
+                        .sorted(Comparator.comparing(DeadLetter::isNotKey).thenComparing(DeadLetter::length))
                         .toList();
         for (Map.Entry<String, List<String>> header : own) {
             if (!putWithin(limit - LONGEST_VALUE, all, header.getKey(), header.getValue())) {
@@ -153,6 +154,10 @@ record DeadLetter(
             return false;
         }
         return true;
+    }
+
+    private static boolean isNotKey(Map.Entry<String, List<String>> header) {
+        return !header.getKey().equals(MessageKeys.WIRE_HEADER);
     }
 
     private static int length(Map.Entry<String, List<String>> header) {

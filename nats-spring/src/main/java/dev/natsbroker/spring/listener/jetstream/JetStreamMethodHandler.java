@@ -5,6 +5,7 @@ import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -115,6 +116,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         List<Result> all = new ArrayList<>();
         for (SubjectPattern target : call.sendTo) {
             Headers headers = new Headers(value.headers());
+            MessageKeys.inherit(source.getHeaders(), headers);
             all.add(new Result(all.size(), target.pattern(), call.subjectOf(target, source), headers, value.body()));
         }
         return all;

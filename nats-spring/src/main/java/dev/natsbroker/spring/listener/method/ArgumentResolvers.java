@@ -2,6 +2,8 @@ package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.Sender;
+import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Connection;
@@ -37,6 +39,9 @@ final class ArgumentResolvers {
         protected @Nullable Object resolveArgumentInternal(MethodParameter parameter, Message<?> message, String name)
                 throws Exception {
             Object value = super.resolveArgumentInternal(parameter, message, name);
+            if (value instanceof String text && PublishInstructions.staysBehind(name)) {
+                value = new String(text.toCharArray()); // a listener that sends this value on does so on purpose
+            }
             Class<?> type = parameter.nestedIfOptional().getNestedParameterType();
             boolean several = Collection.class.isAssignableFrom(type) || type.isArray();
             // Otherwise a single value would be split at its commas.
@@ -145,6 +150,7 @@ final class ArgumentResolvers {
                 throw new InvalidMessageException(
                         "There is no single NATS message for an argument of type " + type.getName(), null);
             }
+            CopiedHeaders.mark(received);
             if (type == Headers.class) {
                 Headers headers = received.getHeaders();
                 return headers == null ? new Headers() : headers;

@@ -2,9 +2,9 @@ package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.support.ControlHeaders;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.MessageHeaders;
@@ -56,12 +56,12 @@ public class InboundMessage extends ListenerMessage {
         if (headers != null) {
             headers.forEach((name, values) -> {
                 if (!ControlHeaders.contains(name)) {
-                    target.put(name, valueOf(values));
+                    CopiedHeaders.putReceived(target, name, values);
                 }
             });
         }
         target.put(NatsHeaders.SUBJECT, message.getSubject());
-        target.put(NatsHeaders.NATIVE_MESSAGE, message);
+        target.put(NatsHeaders.NATIVE_MESSAGE, CopiedHeaders.mark(message));
         putIfPresent(target, NatsHeaders.REPLY_TO, message.getReplyTo());
         putIfPresent(target, MessageHeaders.CONTENT_TYPE, getContentType());
         if (pattern != null && pattern.hasVariables()) {
@@ -69,10 +69,6 @@ public class InboundMessage extends ListenerMessage {
                     DestinationVariableMethodArgumentResolver.DESTINATION_TEMPLATE_VARIABLES_HEADER,
                     pattern.variablesOf(message.getSubject()));
         }
-    }
-
-    private static Object valueOf(List<String> values) {
-        return values.size() == 1 ? values.get(0) : List.copyOf(values);
     }
 
     private static void putIfPresent(Map<String, Object> target, String name, @Nullable String value) {

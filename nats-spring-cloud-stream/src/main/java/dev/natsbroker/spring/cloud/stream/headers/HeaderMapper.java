@@ -2,6 +2,8 @@ package dev.natsbroker.spring.cloud.stream.headers;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.support.ControlHeaders;
+import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
@@ -56,7 +58,7 @@ public final class HeaderMapper {
     public Headers toNats(MessageHeaders headers) {
         Headers mapped = new Headers();
         List<String> types = new ArrayList<>();
-        headers.forEach((name, value) -> {
+        CopiedHeaders.forEachToSend(headers, (name, value) -> {
             if (name.equals(MessageHeaders.CONTENT_TYPE)) {
                 OutboundMessage.putHeader(mapped, NatsHeaders.CONTENT_TYPE, List.of(value.toString()));
             } else if (!isLocal(name) && !name.equals(TYPES)) {
@@ -105,6 +107,10 @@ public final class HeaderMapper {
 
     /** Headers that start with {@code nats_} are set by the listener itself, which never takes them from the wire. */
     private static boolean isForChannels(String name) {
+        String marked = CopiedHeaders.markedBy(name);
+        if (marked != null) {
+            return isForChannels(marked);
+        }
         return name.startsWith("nats_")
                 || (isOfSenders(name)
                         && !isLocal(name)
@@ -117,9 +123,12 @@ public final class HeaderMapper {
         return !ControlHeaders.contains(name) && !PublishInstructions.contains(name);
     }
 
-    /** A type would decode the value, and so change the subject that the application sees. */
+    /** A type would decode the value, and so change the subject that the application sees, or hide that a header is a received one. */
     private static boolean isTypedBySenders(String name) {
-        return isOfSenders(name) && !name.equals(MessageHeaders.CONTENT_TYPE);
+        return isOfSenders(name)
+                && !name.equals(MessageHeaders.CONTENT_TYPE)
+                && !name.equals(MessageKeys.WIRE_HEADER)
+                && !PublishInstructions.staysBehind(name);
     }
 
     private static Map<String, HeaderType> types(@Nullable Object header) {

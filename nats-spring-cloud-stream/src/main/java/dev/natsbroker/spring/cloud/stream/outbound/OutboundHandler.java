@@ -23,6 +23,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final OutboundSubject subject;
+    private final PartitionKey partitionKey;
     private final boolean mapsHeaders;
     private final Publisher publisher;
     private final boolean isReactive;
@@ -30,9 +31,15 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     private volatile boolean running;
 
     /** @param isReactive whether its messages come from a flux, in which case it blocks while a stream is unavailable */
-    OutboundHandler(OutboundSubject subject, boolean mapsHeaders, Publisher publisher, boolean isReactive) {
+    OutboundHandler(
+            OutboundSubject subject,
+            PartitionKey partitionKey,
+            boolean mapsHeaders,
+            Publisher publisher,
+            boolean isReactive) {
         this.isReactive = isReactive;
         this.subject = subject;
+        this.partitionKey = partitionKey;
         this.mapsHeaders = mapsHeaders;
         this.publisher = publisher;
     }
@@ -72,6 +79,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
             return new Headers();
         }
         Headers mapped = headers.toNats(message.getHeaders());
+        partitionKey.addTo(mapped, message);
         ConvertedHeaders.complete(mapped, message.getHeaders(), to);
         return mapped;
     }

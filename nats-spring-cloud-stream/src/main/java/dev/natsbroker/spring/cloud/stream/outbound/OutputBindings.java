@@ -53,6 +53,7 @@ public final class OutputBindings {
                 : extension.isAsync() ? new AsyncPublisher(jetStream, unconfirmed, errors, strategy) : this::store;
         OutboundHandler handler = new OutboundHandler(
                 new OutboundSubject(destination, properties.isPartitioned()),
+                new PartitionKey(properties.getPartitionKeyExpression()),
                 properties.getHeaderMode() != HeaderMode.none,
                 publisher,
                 functions.isReactive(properties.getBindingName()));

@@ -1,0 +1,120 @@
+package dev.natsbroker.spring.support;
+
+import io.nats.client.Message;
+import io.nats.client.impl.Headers;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@linkplain PublishInstructions#staysBehind instructions} of a received message out of the messages that copy its headers. They are
+ * marked where an application gets them, and left out where it publishes. The same header counts if the application sets it itself. Thread-safe.
+ * For internal use.
+ *
+ * <p>Design note: the mark goes with the headers, not with the thread, because they may be copied anywhere and at any later time. In a map it is
+ * a second, local header with the same value. The client library's {@link Headers} have no place for one, but their copies share the list of
+ * each header's values, while {@code put} makes a new list. So those lists are remembered for as long as they are in use.
+ */
+public final class CopiedHeaders {
+    private static final String LOCAL_PREFIX = "nats_";
+    private static final String MARK_PREFIX = LOCAL_PREFIX + "received_";
+    private static final WeakIdentitySet RECEIVED = new WeakIdentitySet();
+
+    private CopiedHeaders() {}
+
+    /** Marks the instructions of a received message that is passed to the application, and returns it. */
+    public static Message mark(Message received) {
+        Headers headers = received.getHeaders();
+        if (headers != null) {
+            for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+                if (PublishInstructions.staysBehind(header.getKey())) {
+                    RECEIVED.add(header.getValue());
+                }
+            }
+        }
+        return received;
+    }
+
+    /** Puts a header of a received message into the map for the application. The key is also put as text, which is what a copy sends. */
+    public static void putReceived(Map<String, Object> target, String name, List<String> values) {
+        Object value = values.size() == 1 ? values.get(0) : List.copyOf(values);
+        target.put(name, value);
+        boolean isKey = name.equals(MessageKeys.WIRE_HEADER);
+        if (isKey) {
+            target.put(MessageKeys.TEXT_HEADER, MessageKeys.decode(values.get(0)));
+        }
+        if (isKey || PublishInstructions.staysBehind(name)) {
+            target.put(MARK_PREFIX + name, value);
+        }
+    }
+
+    /** The name of the header that {@code name} is the mark of; null if it is no mark. */
+    public static @Nullable String markedBy(String name) {
+        return name.startsWith(MARK_PREFIX) ? name.substring(MARK_PREFIX.length()) : null;
+    }
+
+    /**
+     * Passes on those of an application's headers that are sent: neither copied instructions nor local headers, and the key in its encoding.
+     *
+     * @throws IllegalArgumentException if the key is not valid
+     */
+    public static void forEachToSend(Map<?, ?> headers, BiConsumer<String, Object> action) {
+        headers.forEach((key, value) -> {
+            if (key != null && value != null && isSent(key.toString(), value, headers)) {
+                action.accept(key.toString(), value);
+            }
+        });
+        Object key = headers.get(MessageKeys.TEXT_HEADER);
+        if (key != null && !isReplaced(MessageKeys.WIRE_HEADER, headers)) {
+            action.accept(MessageKeys.WIRE_HEADER, MessageKeys.encode(textOf(key)));
+        }
+    }
+
+    /** Whether the application has given these headers a key, other than by copying that of a received message. */
+    public static boolean haveOwnKey(Map<?, ?> headers) {
+        Object key = headers.get(MessageKeys.TEXT_HEADER);
+        Object encoded = headers.get(MessageKeys.WIRE_HEADER);
+        if (encoded != null && isSent(MessageKeys.WIRE_HEADER, encoded, headers)) {
+            return true;
+        }
+        return key != null && !(encoded instanceof String copied && key.equals(MessageKeys.decode(copied)));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal value that is not the received one is the application's own
+    private static boolean isSent(String name, Object value, Map<?, ?> headers) {
+        boolean mayBeMarked = name.equals(MessageKeys.WIRE_HEADER) || PublishInstructions.staysBehind(name);
+        return !name.startsWith(LOCAL_PREFIX) && !(mayBeMarked && value == headers.get(MARK_PREFIX + name));
+    }
+
+    private static boolean isReplaced(String name, Map<?, ?> headers) {
+        Object received = headers.get(MARK_PREFIX + name);
+        Object value = headers.get(name);
+        return received != null && value != null && !value.equals(received);
+    }
+
+    private static String textOf(Object key) {
+        if (key.getClass().isArray()) {
+            throw new IllegalArgumentException("The message key is a "
+                    + key.getClass().getSimpleName() + ", but must be text, or an object that toString() identifies");
+        }
+        return key.toString();
+    }
+
+    /** Returns the headers without copied instructions, and with the key in its encoding. They are not modified. */
+    public static Headers toSend(Headers headers) {
+        Headers sent = headers;
+        for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+            String name = header.getKey();
+            if (PublishInstructions.staysBehind(name) && RECEIVED.contains(header.getValue())) {
+                sent = new Headers(sent, false, new String[] {name});
+            }
+        }
+        String key = sent.getFirst(MessageKeys.TEXT_HEADER);
+        if (key != null) {
+            sent = new Headers(sent, false, new String[] {MessageKeys.TEXT_HEADER})
+                    .put(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
+        }
+        return sent;
+    }
+}
