@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.client.ClientClasses;
 import dev.natsbroker.spring.config.CoreListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.core.ConnectionSettings;
@@ -20,7 +21,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -75,37 +75,13 @@ final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
     static final class Connecting {
         private static final String INFO =
                 "INFO {\"server_id\":\"none\",\"version\":\"2.10.0\",\"max_payload\":1048576}";
-        /** Non-public classes that the library itself loads only when it connects. */
-        static final List<String> INTERNAL = List.of(
-                "io.nats.client.impl.NatsImpl",
-                "io.nats.client.impl.NatsConnection",
-                "io.nats.client.impl.NatsConnection$1",
-                "io.nats.client.impl.NatsConnection$SubjectReplyValidator",
-                "io.nats.client.impl.NatsConnectionReader",
-                "io.nats.client.impl.NatsConnectionWriter",
-                "io.nats.client.impl.WriterMessageQueue",
-                "io.nats.client.impl.ProtocolMessage",
-                "io.nats.client.impl.MarkerMessage",
-                "io.nats.client.impl.NatsStatistics",
-                "io.nats.client.impl.SocketDataPortWithWriteTimeout",
-                "io.nats.client.impl.NatsServerPool",
-                "io.nats.client.impl.ServerPoolEntry",
-                "io.nats.client.impl.NatsDispatcher",
-                "io.nats.client.impl.NatsDispatcherWithExecutor",
-                "io.nats.client.impl.ConsumerMessageQueue",
-                "io.nats.client.impl.NatsSubscription",
-                "io.nats.client.support.NatsRequestCompletableFuture",
-                "io.nats.client.support.ScheduledTask",
-                "io.nats.client.support.Validator");
 
         static void prepare() throws IOException {
             new Options.Builder().server(Options.DEFAULT_URL).build();
             new ServerInfo(INFO);
             // Initializes a secure random number generator.
             NUID.nextGlobal();
-            for (String name : INTERNAL) {
-                ClassUtils.isPresent(name, Options.class.getClassLoader());
-            }
+            ClientClasses.preload();
             ProxySelector.getDefault();
             new ScheduledThreadPoolExecutor(1).shutdownNow();
             try (Socket unconnected = new Socket()) {

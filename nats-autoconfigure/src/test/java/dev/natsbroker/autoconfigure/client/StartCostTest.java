@@ -109,8 +109,6 @@ class StartCostTest {
         assertThat(SpringFactoriesLoader.forDefaultResourceLocation().load(BackgroundPreinitializer.class))
                 .hasAtLeastOneElementOfType(NatsBackgroundPreinitializer.class);
         assertThatNoException().isThrownBy(new NatsBackgroundPreinitializer()::preinitialize);
-        assertThat(NatsBackgroundPreinitializer.Connecting.INTERNAL)
-                .allSatisfy(name -> assertThat(Class.forName(name)).isNotNull());
     }
 
     static final class Application {

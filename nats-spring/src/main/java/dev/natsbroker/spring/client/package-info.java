@@ -1,4 +1,38 @@
-/** The work of a client that jnats does not do, or not fast enough. */
+/**
+ * The work of a client that jnats does not do, or not fast enough. No other package extends jnats, parses for it, or relies on what it does not
+ * promise; {@code ClientBorderTest} holds that line. With a version that {@link dev.natsbroker.spring.client.ClientLibrary} does not know, none of
+ * the following is relied on.
+ *
+ * <table>
+ *   <caption>What this package assumes of jnats</caption>
+ *   <tr><th>assumption<th>test that would notice a change<th>feature of jnats that would retire it
+ *   <tr><td>{@code Nats.CLIENT_VERSION} is the version of its code.
+ *       <td>{@code ClientLibraryTest.shouldKnowTheVersionThatItIsBuiltWith}<td>none
+ *   <tr><td>Its socket data ports can be extended, are configured by {@code afterConstruct}, and all input passes {@code read}.
+ *       <td>{@code ReaderTest.shouldFilterWithoutAWriteTimeoutToo}, {@code ReaderTest.shouldKeepTheWriteTimeout}
+ *       <td>a reader that skips what it cannot parse
+ *   <tr><td>Its reader rejects no other headers and control lines than those that {@code HeaderBlocks} and {@code ControlLine} repair.
+ *       <td>{@code InboundFilterTest.shouldLeaveNoHeaderBlockThatTheLibraryRejects}, {@code ForeignMessagesTest}
+ *       <td>the same
+ *   <tr><td>Each reader is one task of the reader executor, and a reader that ends for another reason than I/O is not replaced.
+ *       <td>{@code ReaderTest.shouldReplaceAReaderThatHasFailed}, {@code ReaderTest.shouldReplaceAReaderThatHasEndedSilently}
+ *       <td>a reconnect after any end of the reader
+ *   <tr><td>Options tell whether their executors are the application's.
+ *       <td>{@code ReaderTest.shouldReadOnTheApplicationsExecutorAndLeaveItRunning}<td>the same
+ *   <tr><td>A subclass of {@code NatsMessage} that sets its protected fields, and has headers from {@code IncomingHeadersProcessor}, is a whole
+ *       delivery.
+ *       <td>{@code PacksTest.shouldShowAPackedMessageLikeASingleOne}<td>a public way to build a delivery
+ *   <tr><td>A message is acknowledged once, as its field {@code lastAck} records, with the bodies of {@code AckType}.
+ *       <td>{@code PacksTest.shouldTakeAnswersThroughAPackedMessageItself}<td>the same
+ *   <tr><td>A pull request is a JSON object, to which a field can be appended.
+ *       <td>{@code PacksTest.shouldAcknowledgeABatchWithOneMessage}<td>options for further fields of a pull request
+ *   <tr><td>The classes in {@code ClientClasses} are those that connecting loads. A missing one only makes the start slower.
+ *       <td>{@code ClientLibraryTest.shouldPreloadClassesThatExist}<td>none
+ * </table>
+ *
+ * <p>Pulls need only the public API. {@code SinglePull} and {@code PullRequests} exist because jnats' {@code FetchConsumer} can leave its last
+ * message behind, and its {@code consume} holds messages where they cannot be marked in progress.
+ */
 @NullMarked
 package dev.natsbroker.spring.client;
 

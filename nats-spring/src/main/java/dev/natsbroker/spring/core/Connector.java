@@ -1,11 +1,12 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.ClientLibrary;
+import dev.natsbroker.spring.client.ClientOptions;
+import dev.natsbroker.spring.client.ReaderWatch;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
-import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import io.nats.client.impl.ErrorListenerLoggerImpl;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -134,18 +135,15 @@ final class Connector {
     }
 
     private Connection connect(Options current) {
-        ErrorListener application = current.getErrorListener();
-        boolean isLibraryDefault = application == null || application.getClass() == ErrorListenerLoggerImpl.class;
-        ConnectionErrors errors = new ConnectionErrors(name, isLibraryDefault ? null : application, onSlowConsumer);
-        ReaderWatch readers = new ReaderWatch(name, copyOf(current).build());
+        ConnectionErrors errors = new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer);
+        Options.Builder own = ClientOptions.copyOf(current).errorListener(errors);
         try {
-            Connection connection = Nats.connect(copyOf(current)
-                    .errorListener(errors)
-                    .dataPortType(FilteringDataPort.typeFor(current))
-                    .readerExecutor(readers)
-                    .build());
+            Connection connection = ClientLibrary.isKnown()
+                    ? ReaderWatch.connect(
+                            name,
+                            own.dataPortType(FilteringDataPort.typeFor(current)).build())
+                    : Nats.connect(own.build());
             errors.connectionEstablished();
-            readers.connectionEstablished(connection);
             return connection;
         } catch (AuthenticationException e) {
             throw new NatsConnectionException(
@@ -158,15 +156,6 @@ final class Connector {
             Thread.currentThread().interrupt();
             throw new NatsConnectionException("Interrupted while connecting to " + servers(current), e);
         }
-    }
-
-    private static Options.Builder copyOf(Options options) {
-        Options.Builder copy = new Options.Builder(options);
-        if (!options.isTraceConnection()) {
-            // The library (2.26.3) mistakes a copied no-op trace logger for a request to enable tracing.
-            copy.timeTraceLogger(null);
-        }
-        return copy;
     }
 
     private static String servers(Options options) {

@@ -1,48 +1,24 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.JetStreamApi;
+import dev.natsbroker.spring.client.SinglePull;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamStatusCheckedException;
-import io.nats.client.JetStreamStatusException;
 import io.nats.client.Message;
 import io.nats.client.PullRequestOptions;
-import io.nats.client.Subscription;
-import io.nats.client.support.Status;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pull request, and the messages that answer it. For the templates of this library; owned by one thread.
+ * One pull request, and the messages that answer it. Owned by one thread.
  *
- * <p>Design note: jnats' {@code FetchConsumer} counts a message before it queues it. A thread that looks in between takes the fetch for
- * complete, and the last message waits for its redelivery. This class counts what it has taken from the queue.
+ * @deprecated use {@link JetStreamOperations#fetch}
  */
+@Deprecated(since = "0.5.0")
 public final class Fetch implements AutoCloseable {
-    /** How long after the request's expiry, and after a message, the server may stay silent. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
-
-    private final Subscription inbox;
-    private long deadlineNanos;
-    private long messagesLeft;
-    private long bytesLeft;
+    private final SinglePull pull;
 
     /** Sends the request. */
     public Fetch(Connection connection, String stream, String consumer, PullRequestOptions request) {
-        Duration expires = request.getExpiresIn();
-        this.deadlineNanos = System.nanoTime() + (expires == null ? GRACE : expires.plus(GRACE)).toNanos();
-        this.messagesLeft = request.getBatchSize();
-        this.bytesLeft = request.getMaxBytes() > 0 ? request.getMaxBytes() : Long.MAX_VALUE;
-        this.inbox = connection.subscribe(connection.createInbox());
-        inbox.setPendingLimits(0, 0); // the request is the limit
-        try {
-            connection.publish(
-                    JetStreamApi.optionsOf(connection).getPrefix() + "CONSUMER.MSG.NEXT." + stream + "." + consumer,
-                    inbox.getSubject(),
-                    request.serialize());
-        } catch (RuntimeException e) {
-            close();
-            throw e;
-        }
+        this.pull = new SinglePull(connection, stream, consumer, request);
     }
 
     /**
@@ -52,55 +28,11 @@ public final class Fetch implements AutoCloseable {
      * @throws JetStreamStatusCheckedException if the consumer is deleted or cannot be pulled from
      */
     public @Nullable Message next() throws InterruptedException, JetStreamStatusCheckedException {
-        while (messagesLeft > 0 && bytesLeft > 0) {
-            Message message = receive();
-            Status status = message == null ? null : message.getStatus();
-            if (message == null || (status != null && endsRequest(status))) {
-                messagesLeft = 0;
-            } else if (status == null) {
-                messagesLeft--;
-                bytesLeft -= message.consumeByteCount();
-                deadlineNanos += Math.max(0, System.nanoTime() + GRACE.toNanos() - deadlineNanos);
-                return message;
-            }
-        }
-        return null;
-    }
-
-    private @Nullable Message receive() throws InterruptedException {
-        long millis = Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();
-        try {
-            // jnats takes a timeout of zero for none, and null for "do not wait".
-            return inbox.nextMessage(millis > 0 ? Duration.ofMillis(millis) : null);
-        } catch (IllegalStateException closed) {
-            return null; // the caller keeps what has arrived
-        }
-    }
-
-    /** A request that the server is too busy for, or stops with, lasts until its expiry, so that the caller does not repeat it at once. */
-    private static boolean endsRequest(Status status) throws JetStreamStatusCheckedException {
-        String text = String.valueOf(status.getMessage());
-        if (text.startsWith("Exceeded Max") || text.startsWith("Server Shutdown")) {
-            return false;
-        }
-        boolean isRegular = switch (status.getCode()) {
-            case 404, 408, 423, 503 -> true;
-            case 409 ->
-                text.startsWith("Batch Completed") || text.startsWith("Message Size") || text.startsWith("Leadership");
-            default -> false;
-        };
-        if (!isRegular) {
-            throw new JetStreamStatusCheckedException(new JetStreamStatusException(status));
-        }
-        return true;
+        return pull.next();
     }
 
     @Override
     public void close() {
-        try {
-            inbox.unsubscribe();
-        } catch (IllegalStateException closed) {
-            // the connection has taken the subscription with it
-        }
+        pull.close();
     }
 }

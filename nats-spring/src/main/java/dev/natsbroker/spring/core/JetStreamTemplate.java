@@ -2,6 +2,7 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
+import dev.natsbroker.spring.client.SinglePull;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.OutboundMessage;
@@ -95,7 +96,7 @@ public class JetStreamTemplate implements JetStreamOperations {
             connection.getConsumerContext(
                     stream, consumer); // names a missing stream or consumer, which a pull request would not
             List<ReceivedMessage<T>> received = new ArrayList<>();
-            try (Fetch fetch = new Fetch(connection, stream, consumer, request)) {
+            try (SinglePull fetch = new SinglePull(connection, stream, consumer, request)) {
                 for (Message message = fetch.next(); message != null; message = fetch.next()) {
                     received.add(new ReceivedMessage<>(message, converters, type));
                 }

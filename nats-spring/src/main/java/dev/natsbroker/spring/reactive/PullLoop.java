@@ -2,7 +2,7 @@ package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.core.Fetch;
+import dev.natsbroker.spring.client.SinglePull;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;
@@ -132,7 +132,7 @@ final class PullLoop {
         Connection connection = used == null ? lookUp() : used;
         long largest = 1;
         int delivered = 0;
-        try (Fetch fetch = new Fetch(connection, stream, consumer, pullRequest(count))) {
+        try (SinglePull fetch = new SinglePull(connection, stream, consumer, pullRequest(count))) {
             for (Message message = fetch.next(); message != null; message = fetch.next()) {
                 largest = Math.max(largest, message.consumeByteCount());
                 largestBytes = largest;

@@ -30,7 +30,7 @@ final class PackageTable {
         row("session", "bucket", "kv");
         row("transaction", "core", "support", "support.converter");
         row("outbox", "transaction", "core", "observation", "support");
-        row("reactive", "core", "kv", "object", "support.converter");
+        row("reactive", "core", "kv", "object", "support", "support.converter");
         row("topology", "core");
         row("listener.method", "core", "support", "support.converter");
         row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
@@ -55,12 +55,13 @@ final class PackageTable {
                 "transaction",
                 "kv",
                 "core",
+                "support",
                 "support.converter");
         row("service", "config", "listener", "listener.method", "core", "support.converter");
         row("asyncapi", "config", "listener.method", "topology", "core", "support.converter");
         row("callout", "config", "listener", "listener.method", "core");
         row("callout.oidc", "callout", "support");
-        row("exchange", "listener.method", "core", "reactive", "support.converter");
+        row("exchange", "listener.method", "core", "reactive", "support", "support.converter");
         row(
                 "annotation",
                 "callout",

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.PackedMessage;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import io.nats.client.Message;
 import io.nats.client.impl.AckType;
@@ -45,7 +46,7 @@ final class Delivery implements Ack {
         this.message = message;
         this.settings = settings;
         this.counters = counters;
-        this.shared = floor == null && message instanceof PackedMessage packed ? packed.origin() : floor;
+        this.shared = floor == null && message instanceof PackedMessage ? PackAcks.INSTANCE : floor;
         this.ackWaitBeginsNanos = nowNanos;
     }
 
@@ -165,20 +166,19 @@ final class Delivery implements Ack {
     }
 
     private void noteAcknowledged(boolean acknowledged) {
-        if (shared instanceof PackOrigin && message instanceof PackedMessage packed) {
+        if (shared instanceof PackAcks && message instanceof PackedMessage packed) {
             packed.setAcknowledged(acknowledged);
         }
     }
 
     /** Sends the acknowledgements of claimed deliveries; those that a failure leaves unacknowledged become unsettled again. */
-    @SuppressWarnings("ReferenceEquality") // a source has one object for each origin
     static void sendAcks(List<Delivery> claimed, boolean confirmed) {
         int from = 0;
         try {
             while (from < claimed.size()) {
                 Delivery first = claimed.get(from);
                 int to = from + 1;
-                while (to < claimed.size() && claimed.get(to).shared == first.shared) {
+                while (to < claimed.size() && claimed.get(to).ackGroup() == first.ackGroup()) {
                     to++;
                 }
                 first.sendAcksOf(claimed.subList(from, to), confirmed);
@@ -190,6 +190,11 @@ final class Delivery implements Ack {
                 unsent.settled = false;
             }
         }
+    }
+
+    /** The same object for deliveries that one message can acknowledge; a source has one object for each origin. */
+    private @Nullable Object ackGroup() {
+        return shared instanceof PackAcks && message instanceof PackedMessage packed ? packed.origin() : shared;
     }
 
     private void sendAcksOf(List<Delivery> alike, boolean confirmed) {

@@ -1,20 +1,17 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.PackReader;
+import dev.natsbroker.spring.client.PullRequests;
+import dev.natsbroker.spring.client.PullStatus;
 import dev.natsbroker.spring.listener.jetstream.PullWindow.Kind;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.PullRequestOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
-import io.nats.client.impl.Headers;
-import io.nats.client.support.NatsJetStreamConstants;
-import io.nats.client.support.Status;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,15 +36,7 @@ final class PullSource implements MessageSource {
     /** A rejected request is repeated sooner than this, so an older rejection is over. */
     private static final long REJECTION_LASTS = 3 * SECOND;
 
-    /** A request that is not valid: the consumer's leader answers it at once, even if its clock stands still, and delivers nothing. */
-    private static final byte[] PROBE = {'{'};
-
     private static final long PROBE_LIMIT = 3 * SECOND;
-
-    /** Large enough that the cost of a message vanishes, and below the size at which a garbage collector treats an array specially. */
-    private static final int PACK_BYTES = 256 << 10;
-
-    private static final Pattern LIMIT = Pattern.compile("Exceeded MaxRequest(Batch|MaxBytes) of (\\d{1,18})");
 
     private final Inbound inbound;
     private final Connection connection;
@@ -55,7 +44,7 @@ final class PullSource implements MessageSource {
     private final PackReader packs;
     private final Capacity capacity;
     private final Sink sink;
-    private final String subject;
+    private final PullRequests requests;
     private final String inbox;
     private final Duration expires;
     private final Duration heartbeat;
@@ -85,8 +74,8 @@ final class PullSource implements MessageSource {
         this.packs = new PackReader(connection);
         this.capacity = capacity;
         this.sink = sink;
-        this.subject = settings.jetStreamOptions().getPrefix() + "CONSUMER.MSG.NEXT." + consumer.getStreamName() + "."
-                + consumer.getName();
+        this.requests =
+                new PullRequests(connection, settings.jetStreamOptions(), consumer.getStreamName(), consumer.getName());
         this.inbox = connection.createInbox() + ".";
         ConsumerConfiguration limits = consumer.getConsumerConfiguration();
         this.batchMax = limits.getMaxBatch() > 0 ? limits.getMaxBatch() : Long.MAX_VALUE;
@@ -132,20 +121,16 @@ final class PullSource implements MessageSource {
         if (probedNanos != null) {
             probedNanos = null;
         }
-        Status status = message.getStatus();
+        PullStatus status = PullStatus.of(message);
         if (status == null && PackReader.isPack(message)) {
             onPack(message);
         } else if (status == null) {
             long size = message.consumeByteCount();
             capacity.noteSizes(1, size);
             onPassed(1, size, sink.accept(message));
-        } else if (status.isHeartbeat()) {
-            long delivered = number(message.getHeaders(), NatsJetStreamConstants.LAST_CONSUMER_HDR);
-            if (delivered >= 0) {
-                sink.delivered(delivered);
-            }
         } else if (!message.getSubject().equals(probeSubject())) {
-            onRequestEnded(status, message);
+            log.debug("{} answered {}", requests.subject(), status);
+            onStatus(status, message.getSubject());
         }
     }
 
@@ -154,7 +139,7 @@ final class PullSource implements MessageSource {
         try {
             pack = packs.read(message);
         } catch (IllegalArgumentException e) {
-            log.error("A pack from {} is malformed, and none of its messages is handled now", subject, e);
+            log.error("A pack from {} is malformed, and none of its messages is handled now", requests.subject(), e);
             rejected("the server sent a malformed pack: " + e.getMessage());
             return;
         }
@@ -179,59 +164,51 @@ final class PullSource implements MessageSource {
         pullIfDue();
     }
 
-    private void onRequestEnded(Status status, Message message) {
-        String text = String.valueOf(status.getMessage());
-        log.debug("{} answered {} {}", subject, status.getCode(), text);
-        switch (status.getCode()) {
-            case 404, 408 -> {
-                countUnsent(message, false);
+    private void onStatus(PullStatus status, String replySubject) {
+        switch (status.kind()) {
+            case HEARTBEAT -> {
+                if (status.lastDelivered() >= 0) {
+                    sink.delivered(status.lastDelivered());
+                }
+            }
+            case NO_MESSAGES -> {
+                countUnsent(status, replySubject);
                 pullIfRoom();
             }
-            case 409 -> onConflict(text, message);
-            case 503 -> rejected("its pull request has no responders");
-            default -> rejected("the server answered " + status.getCode() + " " + text);
+            case BATCH_COMPLETED, TOO_FEW_BYTES -> {
+                countUnsent(status, replySubject);
+                pullIfDue();
+            }
+            case LIMIT_EXCEEDED -> onLimit(status);
+            // an immediate retry would be rejected again
+            case LEADER_CHANGED, SERVER_SHUTDOWN, OTHER_CONFLICT -> writeOff(SECOND / 2);
+            case CONSUMER_GONE -> lost(status.text());
+            case NO_RESPONDERS -> rejected("its pull request has no responders");
+            case NOT_PINNED, REJECTED -> rejected("the server answered " + status);
         }
     }
 
-    private void onConflict(String text, Message message) {
-        Matcher limit = LIMIT.matcher(text);
-        if (text.startsWith("Batch Completed") || text.startsWith("Message Size")) {
-            countUnsent(message, text.startsWith("Message Size"));
-            pullIfDue();
-        } else if (text.startsWith("Consumer Deleted") || text.startsWith("Consumer is push")) {
-            lost(text);
-        } else if (limit.matches()) {
-            adopt(limit.group(1), Long.parseLong(limit.group(2)));
+    /** Adopts a limit that the consumer has got since it was looked up; any other is a problem. */
+    private void onLimit(PullStatus status) {
+        if (status.batchMax() >= 0) {
+            locked(() -> batchMax = status.batchMax());
+        } else if (status.bytesMax() >= 0) {
+            locked(() -> bytesMax = status.bytesMax());
         } else {
-            // "Exceeded Max…", "Server Shutdown", "Leadership Change": an immediate retry would be rejected again
-            if (text.startsWith("Exceeded")) {
-                rejection = new Rejection("the server answered 409 " + text, System.nanoTime());
-            }
-            writeOff(SECOND / 2);
+            rejection = new Rejection("the server answered " + status, System.nanoTime());
         }
-    }
-
-    /** Adopts a limit that the consumer has got since it was looked up. */
-    private void adopt(String limit, long value) {
-        locked(() -> {
-            if (limit.equals("Batch")) {
-                batchMax = value;
-            } else {
-                bytesMax = value;
-            }
-        });
         writeOff(SECOND / 2);
     }
 
     /** Counts what an ended request has left; all that is outstanding is written off if the server reports no count. */
-    private void countUnsent(Message status, boolean tooFewBytes) {
-        long messages = number(status.getHeaders(), "Nats-Pending-Messages");
-        long bytes = number(status.getHeaders(), "Nats-Pending-Bytes");
+    private void countUnsent(PullStatus status, String replySubject) {
+        long messages = status.unsentMessages();
+        long bytes = status.unsentBytes();
         locked(() -> {
-            if (!status.getSubject().equals(replySubject())) {
+            if (!replySubject.equals(replySubject())) {
                 return;
             }
-            if (tooFewBytes) {
+            if (status.kind() == PullStatus.Kind.TOO_FEW_BYTES) {
                 window.noteTooFewBytes();
                 cutShort = true;
             }
@@ -239,12 +216,6 @@ final class PullSource implements MessageSource {
                 endRound();
             }
         });
-    }
-
-    /** The value of a header; -1 if it is missing. */
-    private static long number(@Nullable Headers headers, String name) {
-        String value = headers == null ? null : headers.getFirst(name);
-        return value == null ? -1 : Long.parseLong(value);
     }
 
     private void rejected(String reason) {
@@ -310,7 +281,7 @@ final class PullSource implements MessageSource {
         } catch (IllegalStateException e) {
             // no connection now; the next tick or the reconnect retries
             writeOff(SECOND / 2);
-            log.debug("Cannot pull from {}", subject, e);
+            log.debug("Cannot pull from {}", requests.subject(), e);
         } finally {
             lock.unlock();
         }
@@ -338,14 +309,7 @@ final class PullSource implements MessageSource {
         } else {
             request.expiresIn(shorter(expires, TURN_EXPIRES));
         }
-        connection.publish(subject, replySubject(), askingForPacks(request.build()));
-    }
-
-    /** A server that has no packs ignores the field. */
-    private static byte[] askingForPacks(PullRequestOptions request) {
-        String json = request.toJson();
-        return (json.substring(0, json.length() - 1) + ",\"pack_bytes\":" + PACK_BYTES + "}")
-                .getBytes(StandardCharsets.US_ASCII);
+        requests.sendForPacks(replySubject(), request.build());
     }
 
     private String replySubject() {
@@ -381,7 +345,7 @@ final class PullSource implements MessageSource {
         if (probedNanos == null) {
             probedNanos = nowNanos;
         }
-        connection.publish(subject, probeSubject(), PROBE);
+        requests.probe(probeSubject());
     }
 
     private String probeSubject() {
@@ -400,7 +364,7 @@ final class PullSource implements MessageSource {
         Long probed = probedNanos;
         if (probed != null && System.nanoTime() - probed > PROBE_LIMIT) {
             return "Its pull requests get no response; check that the consumer has a leader, and that the user may publish to "
-                    + subject;
+                    + requests.subject();
         }
         Rejection last = rejection;
         return last != null && System.nanoTime() - last.nanos() < REJECTION_LASTS

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param ackPrefix what precedes the numbers in an ack subject
  * @param ackSuffix what follows them
  */
-record PackOrigin(Connection connection, Subscription subscription, String sid, String ackPrefix, String ackSuffix)
-        implements SharedAcks {
+public record PackOrigin(
+        Connection connection, Subscription subscription, String sid, String ackPrefix, String ackSuffix) {
     /** With 19 digits in each number, this many ranges stay below the server's 4 KiB. */
     private static final int RANGES_MAX = 100;
 
     private static final int SEQUENCES_MAX = 65_536;
-    private static final Comparator<Delivery> BY_PACK_AND_SEQUENCE =
-            Comparator.comparingLong(PackOrigin::packOf).thenComparingLong(Delivery::sequence);
+    private static final Comparator<PackedMessage> BY_PACK_AND_SEQUENCE =
+            Comparator.comparingLong(PackedMessage::pack).thenComparingLong(PackedMessage::streamSequence);
 
     String ackSubject(PackedMessage.Numbers of) {
         return ackPrefix
@@ -48,16 +48,20 @@ record PackOrigin(Connection connection, Subscription subscription, String sid, 
                 + ackSuffix;
     }
 
-    @Override
-    public void acknowledge(List<Delivery> deliveries, @Nullable Duration confirmTimeout)
+    /**
+     * Acknowledges messages of this origin.
+     *
+     * @param messages sorted by this call
+     * @param confirmTimeout how long to wait for the server's confirmation; null not to ask for one
+     */
+    public void acknowledge(List<PackedMessage> messages, @Nullable Duration confirmTimeout)
             throws InterruptedException, TimeoutException {
-        List<Delivery> sorted = new ArrayList<>(deliveries);
-        sorted.sort(BY_PACK_AND_SEQUENCE);
+        messages.sort(BY_PACK_AND_SEQUENCE);
         List<Future<Message>> confirmations = new ArrayList<>();
-        for (int next = 0; next < sorted.size(); ) {
+        for (int next = 0; next < messages.size(); ) {
             StringBuilder text = new StringBuilder("+ACKS ");
-            next = appendRanges(sorted, next, text);
-            Message last = sorted.get(next - 1).message();
+            next = appendRanges(messages, next, text);
+            Message last = messages.get(next - 1);
             byte[] payload = text.toString().getBytes(US_ASCII);
             if (confirmTimeout == null) {
                 connection.publish(last.getReplyTo(), payload);
@@ -84,24 +88,20 @@ record PackOrigin(Connection connection, Subscription subscription, String sid, 
         }
     }
 
-    private static long packOf(Delivery delivery) {
-        return ((PackedMessage) delivery.message()).pack();
-    }
-
     /** Appends what fits into one acknowledgement; returns the index of the first delivery that is left. */
-    private static int appendRanges(List<Delivery> sorted, int from, StringBuilder text) {
+    private static int appendRanges(List<PackedMessage> sorted, int from, StringBuilder text) {
         int limit = Math.min(sorted.size(), from + SEQUENCES_MAX);
         int end = from + 1;
-        while (end < limit && packOf(sorted.get(end)) == packOf(sorted.get(from))) {
+        while (end < limit && sorted.get(end).pack() == sorted.get(from).pack()) {
             end++;
         }
         int next = from;
         for (int ranges = 0; ranges < RANGES_MAX && next < end; ranges++) {
-            long first = sorted.get(next).sequence();
+            long first = sorted.get(next).streamSequence();
             long last = first;
             // two deliveries of one message have the same sequence
-            while (next < end && sorted.get(next).sequence() <= last + 1) {
-                last = sorted.get(next++).sequence();
+            while (next < end && sorted.get(next).streamSequence() <= last + 1) {
+                last = sorted.get(next++).streamSequence();
             }
             text.append(ranges == 0 ? "" : ",").append(first);
             if (last > first) {

@@ -1,6 +1,5 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.client;
 
-import dev.natsbroker.spring.client.PackedHeadReader;
 import dev.natsbroker.spring.client.PackedHeadReader.Head;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * subject_length:i32 headers_length:i32 payload_length:i32 subject headers payload
  * </pre>
  */
-final class PackReader {
+public final class PackReader {
     private static final int VERSION = 1;
     private static final int START_BYTES = 1 + 2 * Integer.BYTES;
     private static final int ENTRY_BYTES = 4 * Long.BYTES + 4 * Integer.BYTES;
@@ -43,14 +42,16 @@ final class PackReader {
      *
      * @param chargedBytes what the server has deducted from the bytes of the pull request
      */
-    record Pack(List<Message> messages, int chargedBytes) {}
+    public record Pack(List<Message> messages, int chargedBytes) {}
 
-    PackReader(Connection connection) {
+    /** Creates a reader for the packs that arrive on this connection. */
+    public PackReader(Connection connection) {
         this.connection = connection;
         this.heads = new PackedHeadReader(connection.getOptions());
     }
 
-    static boolean isPack(Message message) {
+    /** Whether a delivery is a pack. */
+    public static boolean isPack(Message message) {
         return message.isJetStream() && message.getReplyTo().startsWith("0.", numbersAt(message.getReplyTo()));
     }
 
@@ -76,7 +77,7 @@ final class PackReader {
      *
      * @throws IllegalArgumentException if the pack is malformed
      */
-    Pack read(Message pack) {
+    public Pack read(Message pack) {
         ByteBuffer in = ByteBuffer.wrap(pack.getData());
         require(in.remaining() >= START_BYTES, "it is too short");
         int version = in.get();

@@ -1,8 +1,9 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client;
 
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.ForceReconnectOptions;
+import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Runs the readers of one connection, and reconnects when one has ended without a successor. The client library notices only I/O errors: after
  * anything else the connection stays "connected", and nothing arrives. Thread-safe.
  */
-final class ReaderWatch extends AbstractExecutorService {
-    private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
+public final class ReaderWatch extends AbstractExecutorService {
+    private static final Logger log = LoggerFactory.getLogger(ReaderWatch.class);
 
     /** How long the client library has to react to the end of a reader by itself. */
     private static final Duration GRACE = Duration.ofSeconds(2);
@@ -35,14 +36,19 @@ final class ReaderWatch extends AbstractExecutorService {
     private volatile @Nullable Connection connection;
 
     /** Readers run where {@code threads} say, which no connection may use: closing it would interrupt them. */
-    ReaderWatch(String name, Options threads) {
+    private ReaderWatch(String name, Options threads) {
         this.name = name;
         this.threads = threads;
     }
 
-    /** Until now, the end of a reader has failed the attempt to connect. */
-    void connectionEstablished(Connection established) {
-        connection = established;
+    /** Connects with a watched reader. Until that returns, the end of a reader fails the attempt. */
+    public static Connection connect(String name, Options options) throws IOException, InterruptedException {
+        ReaderWatch readers =
+                new ReaderWatch(name, ClientOptions.copyOf(options).build());
+        Connection established = Nats.connect(
+                ClientOptions.copyOf(options).readerExecutor(readers).build());
+        readers.connection = established;
+        return established;
     }
 
     @Override

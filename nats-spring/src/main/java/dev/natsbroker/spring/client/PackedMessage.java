@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.client.PackedHeadReader.Head;
 import io.nats.client.Connection;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A message that came in a pack, and behaves like one that was delivered alone. Its ack subject and metadata are built on first use; threads
  * that race for that build equal ones.
  */
-final class PackedMessage extends NatsMessage {
+public final class PackedMessage extends NatsMessage {
     private static final long NO_DELAY = -1;
 
     private final PackOrigin origin;
@@ -39,22 +39,28 @@ final class PackedMessage extends NatsMessage {
     }
 
     /** The stream sequence of any delivery; that of a packed one needs no parsing, like the next two. */
-    static long streamSequenceOf(Message message) {
+    public static long streamSequenceOf(Message message) {
         return message instanceof PackedMessage packed
                 ? packed.numbers.streamSequence()
                 : message.metaData().streamSequence();
     }
 
-    static long consumerSequenceOf(Message message) {
+    /** The consumer sequence of any delivery. */
+    public static long consumerSequenceOf(Message message) {
         return message instanceof PackedMessage packed
                 ? packed.numbers.consumerSequence()
                 : message.metaData().consumerSequence();
     }
 
-    static long deliveriesOf(Message message) {
+    /** The delivery count of any delivery. */
+    public static long deliveriesOf(Message message) {
         return message instanceof PackedMessage packed
                 ? packed.numbers.deliveries()
                 : message.metaData().deliveredCount();
+    }
+
+    long streamSequence() {
+        return numbers.streamSequence();
     }
 
     /** The number of its pack among those of its origin. */
@@ -62,12 +68,13 @@ final class PackedMessage extends NatsMessage {
         return pack;
     }
 
-    PackOrigin origin() {
+    /** Deliveries of the same origin can be acknowledged together. */
+    public PackOrigin origin() {
         return origin;
     }
 
     /** Notes whether it is acknowledged together with others. */
-    void setAcknowledged(boolean acknowledged) {
+    public void setAcknowledged(boolean acknowledged) {
         lastAck = acknowledged ? AckType.AckAck : null;
     }
 
