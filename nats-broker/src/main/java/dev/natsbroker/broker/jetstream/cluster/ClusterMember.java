@@ -90,7 +90,9 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     void start() {
-        cluster.hosting().findOlderServerBy(cluster::olderServer);
+        cluster.hosting()
+                .findOlderServersBy(
+                        cluster::olderServer, () -> cluster.catalog().allServersKeepProducers(cluster.livePeers()));
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(Reconciler.ADOPT, new StreamDecisions(meta)::adopt);
         new MoveCalls(cluster, streamOwners, groups, this::reviewStream).start(new MoveDecisions(meta));

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +35,14 @@ final class AccountOnLane implements StreamHost {
      * @param storage the storage on this server
      * @param servers the servers that hold the stream
      * @param olderServer see {@link StreamHost#olderServer}
+     * @param allServersKeepProducers see {@link StreamHost#allServersKeepProducers}
      */
     record Replicas(
             int count,
             StreamStorage storage,
             Supplier<@Nullable ClusterInfo> servers,
-            Supplier<@Nullable String> olderServer) {}
+            Supplier<@Nullable String> olderServer,
+            BooleanSupplier allServersKeepProducers) {}
 
     private static final byte[] SID = {'0'};
     private static final MessageSink NO_RECEIVER = (message, subscription, batch) -> false;
@@ -237,6 +240,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public @Nullable String olderServer() {
         return replicas.olderServer.get();
+    }
+
+    @Override
+    public boolean allServersKeepProducers() {
+        return replicas.allServersKeepProducers.getAsBoolean();
     }
 
     private static byte[] bytes(String text) {

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ final class LaneStores implements StreamStores {
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
     private volatile Supplier<@Nullable String> olderServer = () -> null;
+    private volatile BooleanSupplier allServersKeepProducers = () -> true;
     private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
 
     LaneStores(
@@ -86,8 +88,9 @@ final class LaneStores implements StreamStores {
         handovers = coordinators;
     }
 
-    void findOlderServerBy(Supplier<@Nullable String> finder) {
+    void findOlderServersBy(Supplier<@Nullable String> finder, BooleanSupplier allKeepProducers) {
         olderServer = finder;
+        allServersKeepProducers = allKeepProducers;
     }
 
     /** The context for a file store that writes to {@code log}. */
@@ -195,8 +198,12 @@ final class LaneStores implements StreamStores {
             JetStreamAccount account,
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
-        AccountOnLane.Replicas replicas =
-                new AccountOnLane.Replicas(config.numReplicas(), storage, cluster, () -> olderServer.get());
+        AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(
+                config.numReplicas(),
+                storage,
+                cluster,
+                () -> olderServer.get(),
+                () -> allServersKeepProducers.getAsBoolean());
         return new AccountOnLane(setup, account.core(), account.resources(), heap, storageWatch, replicas);
     }
 

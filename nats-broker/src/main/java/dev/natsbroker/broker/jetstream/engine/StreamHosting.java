@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -65,9 +66,9 @@ public final class StreamHosting {
         return directory;
     }
 
-    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer}, on any thread. */
-    public void findOlderServerBy(Supplier<@Nullable String> finder) {
-        stores.findOlderServerBy(finder);
+    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer} and {@code allServersKeepProducers}, on any thread. */
+    public void findOlderServersBy(Supplier<@Nullable String> finder, BooleanSupplier allKeepProducers) {
+        stores.findOlderServersBy(finder, allKeepProducers);
     }
 
     /** Sets what creates the coordinator for each start of a stream of the cluster, on the stream's lane. */

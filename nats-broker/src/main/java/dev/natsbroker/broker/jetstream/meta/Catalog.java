@@ -56,6 +56,11 @@ public final class Catalog {
         return OlderServers.keepingNoMessages(livePeers, servers.values());
     }
 
+    /** Whether no server is known to run a release before 0.5.0. */
+    public boolean allServersKeepProducers(LivePeers livePeers) {
+        return !OlderServers.anyKeepsNoProducers(livePeers, servers.values());
+    }
+
     /** The groups by their ids. */
     public Map<Long, GroupRecord> groups() {
         return Collections.unmodifiableMap(groups);

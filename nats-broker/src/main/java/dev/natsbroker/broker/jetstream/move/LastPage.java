@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A stopped stream's state besides its messages. Written and applied on the lanes of the stores.
@@ -14,8 +15,13 @@ import java.util.Map;
  * @param config its configuration, which may have changed since the move began: old limits would remove messages
  * @param note its note, with the state of its clock and its sources
  * @param consumers its consumers
+ * @param producers its producers; empty if it has none
  */
-public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
+public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers, byte[] producers) {
+    /** Releases up to 0.4.0 send no producers. */
+    public LastPage {
+        producers = Objects.requireNonNullElse(producers, new byte[0]);
+    }
 
     /**
      * A consumer.
@@ -33,7 +39,8 @@ public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
                 copy.consumers().stream()
                         .map(kept -> new Kept(
                                 kept.definition().toBytes(), kept.state().snapshot()))
-                        .toList());
+                        .toList(),
+                copy.store().producers().snapshot());
     }
 
     /** Replaces the copy's state with this page. */
@@ -46,6 +53,7 @@ public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
         }
         copy.configure(config);
         copy.replaceConsumers(states);
+        copy.store().producers().replace(producers);
         if (note.length > 0) {
             copy.store().note(note);
         }

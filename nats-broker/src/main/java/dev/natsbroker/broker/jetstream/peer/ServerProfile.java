@@ -13,6 +13,7 @@ import java.util.Objects;
  * @param fileBytesMax its limit for file streams
  * @param importsStores false only from version 0.2.0; always sent, because 0.3.0 and 0.4.0 take a server without it for one of that version
  * @param keepsMessages whether its consumers can keep copies of messages; versions before 0.4.0 cannot
+ * @param keepsProducers whether its streams remember their producers; versions before 0.5.0 do not
  */
 public record ServerProfile(
         String store,
@@ -21,7 +22,8 @@ public record ServerProfile(
         long memoryBytesMax,
         long fileBytesMax,
         boolean importsStores,
-        boolean keepsMessages) {
+        boolean keepsMessages,
+        boolean keepsProducers) {
 
     /** Copies the list. */
     public ServerProfile {
@@ -32,7 +34,7 @@ public record ServerProfile(
 
     /** A server of this version. */
     public ServerProfile(String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax) {
-        this(store, cluster, tags, memoryBytesMax, fileBytesMax, true, true);
+        this(store, cluster, tags, memoryBytesMax, fileBytesMax, true, true, true);
     }
 
     /** Whether it has a tag, ignoring case. */

@@ -1,12 +1,15 @@
 package dev.natsbroker.broker.jetstream.store;
 
-/** The data that a {@link StreamStore} holds beside its messages: the ids of the duplicate window, and the note. Called on the stream's lane. */
+/** The data that a {@link StreamStore} holds beside its messages: the ids of the duplicate window, the producers, and the note. Called on the stream's lane. */
 public interface MetadataStore {
     /**
      * The message ids of the duplicate window. The stream adds the id of each stored message and evicts it when it expires; the store persists
      * it until then, even if the message is removed.
      */
     MessageIdTable ids();
+
+    /** The producers, which are exactly as durable as the messages. */
+    ProducerTable producers();
 
     /** Whether {@link #ids} is complete; otherwise it may lack ids of stored messages. */
     default boolean hasAllIds() {

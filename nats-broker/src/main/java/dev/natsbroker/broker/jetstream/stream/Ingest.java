@@ -111,7 +111,8 @@ final class Ingest implements Intake {
         return store(message, isRetained(message));
     }
 
-    private long store(IncomingMessage message, boolean isRetained) {
+    /** As {@link #store(IncomingMessage)}, for a message of which the checks have found whether it is retained. */
+    long store(IncomingMessage message, boolean isRetained) {
         boolean isGrouped = beginRollup(message);
         try {
             long sequence = append(message, isRetained);
@@ -196,6 +197,17 @@ final class Ingest implements Intake {
             commit.stored(sequence, message.reply(), message.replyOffset(), message.replyLength());
         } else {
             acknowledge(sequence, total == null ? "" : StreamCommit.counterFields(total), message);
+        }
+    }
+
+    /** Acknowledges a message whose stamp was honoured; {@code furtherFields} may be empty. */
+    void acknowledgeOrdered(long sequence, String furtherFields, IncomingMessage message) {
+        String total = message.counterTotal();
+        if (total == null && furtherFields.isEmpty() && !effects.isRollingUp()) {
+            commit.storedInOrder(sequence, message.reply(), message.replyOffset(), message.replyLength());
+        } else {
+            String counted = total == null ? "" : StreamCommit.counterFields(total);
+            acknowledge(sequence, counted + StreamCommit.ORDERED_FIELD + furtherFields, message);
         }
     }
 

@@ -19,11 +19,12 @@ import dev.natsbroker.broker.message.SuccessorMarks;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Receives what clients publish to the subjects of a stream, and passes it to a batch or to {@link Ingest}. Owned by the lane. */
+/** Receives what clients publish to the subjects of a stream, and passes it to a batch, to {@link StampedIngest} or to {@link Ingest}. Owned by the lane. */
 final class PublishReceiver implements LaneReceiver {
     private final StreamContext context;
     private final WritableStore store;
     private final Ingest ingest;
+    private final StampedIngest stamped;
     private final StreamBatches batches;
     private final PublishChecks checks;
     private final MessageIds ids;
@@ -36,6 +37,7 @@ final class PublishReceiver implements LaneReceiver {
     PublishReceiver(
             StreamContext context,
             Ingest ingest,
+            StampedIngest stamped,
             StreamBatches batches,
             PublishChecks checks,
             MessageIds ids,
@@ -43,6 +45,7 @@ final class PublishReceiver implements LaneReceiver {
         this.context = context;
         this.store = context.store();
         this.ingest = ingest;
+        this.stamped = stamped;
         this.batches = batches;
         this.checks = checks;
         this.ids = ids;
@@ -102,7 +105,7 @@ final class PublishReceiver implements LaneReceiver {
                 batches.fast(incoming);
             } else if (incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
                 batches.atomic(incoming);
-            } else {
+            } else if (!stamped.publish(incoming)) {
                 ingest.publish(incoming);
             }
         } catch (RuntimeException e) {

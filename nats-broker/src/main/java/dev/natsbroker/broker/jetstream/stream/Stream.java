@@ -51,6 +51,7 @@ public final class Stream {
     private final HeldWork held;
     private final MessageTimes times;
     private final MessageIds ids;
+    private final ProducerKeys producerKeys;
     private final UsageReport usage;
     private final StreamCommit commit;
     private final StreamPurges purges;
@@ -80,6 +81,7 @@ public final class Stream {
         this.held = new HeldWork(services.lane());
         this.times = new MessageTimes(context);
         this.ids = new MessageIds(context, times);
+        this.producerKeys = new ProducerKeys(context);
         this.usage = new UsageReport(context);
         this.commit = new StreamCommit(context, usage, listeners);
 
@@ -96,7 +98,8 @@ public final class Stream {
         this.ingest = new Ingest(context, checks, listeners, times, effects, commit);
         this.batches = new StreamBatches(context, quota, checks, ids, ingest, commit, usage);
 
-        this.receiver = new PublishReceiver(context, ingest, batches, checks, ids, commit);
+        var stamped = new StampedIngest(context, producerKeys, ingest, checks, ids, commit);
+        this.receiver = new PublishReceiver(context, ingest, stamped, batches, checks, ids, commit);
         this.subscriptions = new StreamSubscriptions(context, receiver, commit);
         this.origins = new StreamOrigins(context, ingest, commit, usage, subscriptions::answerForOrigin);
         this.operations = new StreamOperations(context, commit, usage, purges, subscriptions, filters, this::update);
@@ -133,6 +136,7 @@ public final class Stream {
         usage.flush();
         times.recover();
         ids.recover();
+        producerKeys.start();
         limits.recover();
         long stored = store().position();
         CompletableFuture<Void> expired = age.recover();
@@ -207,6 +211,7 @@ public final class Stream {
         receiver.handover().stop(deleted, subscriptions::closeSubjects);
         age.stop();
         ids.stop();
+        producerKeys.stop();
         origins.stop(deleted);
         schedules.close();
         batches.close();

@@ -83,7 +83,11 @@ final class CrashingServer implements FaultyServers {
 
     @Override
     public void ask(String subject, List<String> headers, String body, Consumer<Answer> answers) {
-        String inbox = "_R." + inboxes.size();
+        publish(subject, "_R." + inboxes.size(), headers, body, answers);
+    }
+
+    @Override
+    public void publish(String subject, String inbox, List<String> headers, String body, Consumer<Answer> answers) {
         inboxes.put(inbox, answers);
         if (subject.contains(".NEXT.")) { // a delivery shows the subject of its message, not the inbox
             deliveries.put(subject.substring(subject.lastIndexOf('.') + 1), answers);

@@ -38,6 +38,9 @@ public interface FaultyServers {
     /** Sends a request, and does not wait. */
     void ask(String subject, List<String> headers, String body, Consumer<Answer> answers);
 
+    /** The same with a reply subject of the caller's choice, below {@code _R}. */
+    void publish(String subject, String reply, List<String> headers, String body, Consumer<Answer> answers);
+
     /** Lets them work for a while. */
     void run(Duration time);
 

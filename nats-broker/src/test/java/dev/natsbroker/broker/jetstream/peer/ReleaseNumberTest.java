@@ -32,7 +32,7 @@ class ReleaseNumberTest {
     @CsvSource({"false,false,true", "true,false,true", "true,true,false"})
     void shouldWaitForAnOfflineServerOnlyIfItRanAReleaseBefore4(
             boolean importsStores, boolean keepsMessages, boolean waits) {
-        ServerProfile stored = new ServerProfile("store", "C", List.of(), 1, 1, importsStores, keepsMessages);
+        ServerProfile stored = new ServerProfile("store", "C", List.of(), 1, 1, importsStores, keepsMessages, false);
         LivePeers nobody = new LivePeers(new ClusterClock() {
             @Override
             public long nanoTime() {

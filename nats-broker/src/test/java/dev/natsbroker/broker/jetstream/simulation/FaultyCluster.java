@@ -51,11 +51,16 @@ final class FaultyCluster implements FaultyServers {
 
     @Override
     public void ask(String subject, List<String> headers, String body, Consumer<Answer> answers) {
-        cluster.client.ask(
-                subject,
-                headers,
-                body,
-                heard -> answers.accept(new Answer(heard.reply(), heard.headers(), heard.payload())));
+        cluster.client.ask(subject, headers, body, passingTo(answers));
+    }
+
+    @Override
+    public void publish(String subject, String reply, List<String> headers, String body, Consumer<Answer> answers) {
+        cluster.client.ask(subject, reply, headers, body, passingTo(answers));
+    }
+
+    private static Consumer<SimulatedClient.Heard> passingTo(Consumer<Answer> answers) {
+        return heard -> answers.accept(new Answer(heard.reply(), heard.headers(), heard.payload()));
     }
 
     @Override

@@ -67,6 +67,12 @@ final class SimulatedClient {
 
     /** @param answers gets every answer, in the middle of the server's work */
     void ask(String subject, List<String> headers, String body, Consumer<Heard> answers) {
+        ask(subject, inbox("", answers), headers, body, answers);
+    }
+
+    /** The same with a reply subject of the caller's choice, below {@code _R}. */
+    void ask(String subject, String inbox, List<String> headers, String body, Consumer<Heard> answers) {
+        inboxes.put(inbox, answers);
         boolean side = world.cutOff.contains(world.any(world.servers.keySet()));
         List<SimulatedServer> reached = world.servers.values().stream()
                 .filter(server -> server.isAlive() && world.cutOff.contains(server.name) == side)
@@ -76,7 +82,7 @@ final class SimulatedClient {
                     reached.stream().filter(server -> server.listensTo(subject)).toList();
             reached = members.isEmpty() ? members : List.of(world.any(members));
         }
-        OutboundMessage request = request(subject, headers, body, answers);
+        OutboundMessage request = request(subject, inbox, headers, body);
         // Only the client's own server knows its permissions.
         SimulatedServer own = FaultyServers.senderOf("", body) == null ? null : world.any(reached);
         MessageSource source = sourceOf(subject, reached);

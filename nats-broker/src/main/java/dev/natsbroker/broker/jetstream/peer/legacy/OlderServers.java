@@ -21,6 +21,15 @@ public final class OlderServers {
                 .orElse(null);
     }
 
+    /** Whether a server is online, or was last known, with a release before 0.5.0. */
+    public static boolean anyKeepsNoProducers(LivePeers peers, Collection<ServerRecord> servers) {
+        return servers.stream()
+                        .anyMatch(server ->
+                                !server.removed() && !profileOf(peers, server).keepsProducers())
+                || peers.online().values().stream()
+                        .anyMatch(heartbeat -> !heartbeat.profile().keepsProducers());
+    }
+
     /** The profile that a server last reported; that of the catalog if it has not been heard since this one started. */
     private static ServerProfile profileOf(LivePeers peers, ServerRecord server) {
         Heartbeat last = peers.lastOf(server.name());

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
@@ -25,6 +26,7 @@ import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
 import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
 import dev.natsbroker.broker.jetstream.store.file.metadata.RecoveredConsumer;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StoredProducers;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
@@ -70,11 +72,13 @@ public final class FileStreamStore implements StreamStore {
         DiskIndexes indexes =
                 new DiskIndexes(shared.disk(), shared.memory(), shared.background(), () -> large.complete(null));
         context = StoreContext.of(shared.disk(), shared.log(), shared.background(), files, description.get());
-        messages = FileMessages.of(context, shared.options(), indexes, journalIsWhole);
+        StoredProducers producers = new StoredProducers(context, this::lastSequence);
+        messages = FileMessages.of(context, shared.options(), indexes, producers.table(), journalIsWhole);
         metadata = new FileMetadata(
                 description,
                 new Consumers(context, states),
-                new StreamExtras(context, new StoredIds(context, indexes)));
+                new StreamExtras(context, new StoredIds(context, indexes)),
+                producers);
         held = new HeldEntries(context);
         replay = new StreamReplay(context, messages, metadata, held);
         asset = new StoreAsset(context, messages, metadata, replay);
@@ -405,6 +409,11 @@ public final class FileStreamStore implements StreamStore {
     @Override
     public MessageIdTable ids() {
         return metadata.extras().ids();
+    }
+
+    @Override
+    public ProducerTable producers() {
+        return metadata.producers().table();
     }
 
     @Override

@@ -65,7 +65,7 @@ final class HeldEntries {
 
     private static @Nullable RepairPart partOf(byte type) {
         return switch (type) {
-            case JournalEntries.STREAM_UPDATE, JournalEntries.NOTE -> RepairPart.DESCRIPTION;
+            case JournalEntries.STREAM_UPDATE, JournalEntries.NOTE, JournalEntries.PRODUCERS -> RepairPart.DESCRIPTION;
             case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT -> RepairPart.CONSUMERS;
             case JournalEntries.APPEND, JournalEntries.MESSAGE_ID -> RepairPart.IDS;
             case JournalEntries.PURGE -> RepairPart.MESSAGES;

@@ -35,6 +35,7 @@ public final class InventoryCheck {
                 List.copyOf(ids),
                 metadata.extras().ids().fileNames(),
                 metadata.extras().note().length > 0,
+                metadata.producers().table().hasSecret(),
                 extent());
     }
 
@@ -77,6 +78,9 @@ public final class InventoryCheck {
         }
         if (expected.hasNote() && !found.hasNote()) {
             context.damage().report(RepairPart.DESCRIPTION, context.files().note() + " is missing");
+        }
+        if (found.checkpoint() == expected.checkpoint() && expected.hasProducers() && !found.hasProducers()) {
+            metadata.producers().lose(context.files().producers(expected.checkpoint()) + " is missing");
         }
         if (found.checkpoint() == expected.checkpoint()
                 && !Set.copyOf(found.idFiles()).containsAll(expected.idFiles())) {

@@ -29,7 +29,9 @@ record RepairSource(StoreContext context, FileMessages messages, FileMetadata me
         long end = switch (request.part()) {
             case DESCRIPTION ->
                 answer.addDescription(
-                        metadata.description().get().meta(), metadata.extras().note());
+                        metadata.description().get().meta(),
+                        metadata.extras().note(),
+                        metadata.producers().table().snapshot());
             case CONSUMERS -> answer.addConsumers();
             case IDS -> answer.addIds(metadata.extras().ids());
             case DELETIONS, MESSAGES -> answer.addMessages();
@@ -76,9 +78,10 @@ record RepairSource(StoreContext context, FileMessages messages, FileMetadata me
             return bytes + (long) gaps * GAP_BYTES < Math.max(1, request.bytesMax()) && gaps < GAPS_MAX;
         }
 
-        long addDescription(byte[] meta, byte[] note) {
+        long addDescription(byte[] meta, byte[] note, byte[] producers) {
             add(meta);
             add(note);
+            add(producers);
             return request.to();
         }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>sync the segments that were written to;
- *   <li>write index files, message ids and the stream's description as temporary files, sync and rename them, and sync the directories;
+ *   <li>write index files, message ids, producers and the stream's description as temporary files, sync and rename them, and sync the directories;
  *   <li>do the same with the {@link CheckpointFile}, which commits the new state;
  *   <li>do the same with the consumers;
  *   <li>remove the files that the new state does not reference, overwrite erased messages, and compact segments with many deleted messages
@@ -50,6 +50,7 @@ final class StoreCheckpoint implements CheckpointWork {
     private IdCheckpoint ids = new IdCheckpoint();
     private List<NewFile> streamFiles = List.of();
     private @Nullable NewFile noteFile;
+    private @Nullable NewFile producersFile;
     private @Nullable NewFile lostFile;
     private @Nullable NewFile checkpointFile;
     private @Nullable DiskFullException full;
@@ -89,6 +90,7 @@ final class StoreCheckpoint implements CheckpointWork {
         consumers = metadata.consumers().capture(position);
         captureIndexes(position);
         noteFile = metadata.extras().captureNote();
+        producersFile = metadata.producers().capture(context.progress().checkpointNumber(), obsolete);
         if (context.damage().isDirty()) {
             lostFile = new NewFile(context.files().lost(), context.damage().capture(context.asset()));
         }
@@ -150,6 +152,10 @@ final class StoreCheckpoint implements CheckpointWork {
         }
         if (noteFile != null) {
             FileFrame.replace(disk, noteFile.path(), noteFile.bytes());
+        }
+        if (producersFile != null) {
+            FileFrame.replace(disk, producersFile.path(), producersFile.bytes());
+            disk.syncDirectory(context.files().directory()); // a checkpoint must never be found without it
         }
         if (lostFile != null) {
             FileFrame.replace(disk, lostFile.path(), lostFile.bytes());

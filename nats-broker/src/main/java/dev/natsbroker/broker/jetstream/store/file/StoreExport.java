@@ -87,7 +87,12 @@ public final class StoreExport {
         captureIndex(metadata.extras().ids().exportIndex(), asset, number);
         consumerFiles.forEach(file -> captureConsumers(file, asset));
         return new Inventory(
-                number, metadata.consumers().ids(), captureIds(asset, number), captureNote(asset), extent());
+                number,
+                metadata.consumers().ids(),
+                captureIds(asset, number),
+                captureNote(asset),
+                captureProducers(asset, number),
+                extent());
     }
 
     private void captureLost(long asset) {
@@ -124,6 +129,15 @@ public final class StoreExport {
             smallFiles.add(new SmallFile(StreamFiles::note, () -> FileFrame.of(FileFrame.NOTE, asset, note)));
         }
         return note.length > 0;
+    }
+
+    private boolean captureProducers(long asset, long number) {
+        byte[] table = metadata.producers().table().snapshot();
+        if (table.length > 0) {
+            smallFiles.add(new SmallFile(
+                    files -> files.producers(number), () -> FileFrame.of(FileFrame.PRODUCERS, asset, table)));
+        }
+        return table.length > 0;
     }
 
     private Inventory.Extent extent() {

@@ -52,6 +52,7 @@ record StoreLoading(
         recovery.load(checkpoint, found);
 
         metadata.extras().load(found, checkpoint, messages.totals().last());
+        metadata.producers().load(found, checkpoint);
         if (checkpoint != null) {
             replay.startAt(checkpoint.position());
             metadata.consumers().nextId(checkpoint.nextConsumer());

@@ -138,6 +138,7 @@ public final class StoreRepair {
             case JournalEntries.STREAM_UPDATE -> metadata.description().update(bytes, position);
             case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT ->
                 metadata.consumers().replay(type, bytes, offset, length, position);
+            case JournalEntries.PRODUCERS -> metadata.producers().replay(bytes, offset, length);
             default -> metadata.extras().replay(type, bytes, offset, length);
         }
     }
@@ -146,6 +147,7 @@ public final class StoreRepair {
         if (page.unknown.count() == 0) {
             metadata.description().replace(page.items.get(0), page.position());
             metadata.extras().take(page.items.get(1));
+            metadata.producers().table().restore(page.items.size() > 2 ? page.items.get(2) : new byte[0]);
             context.missing().remove(RepairPart.DESCRIPTION, 1, 1);
         }
     }
@@ -194,6 +196,9 @@ public final class StoreRepair {
                 .anyMatch(part ->
                         part != RepairPart.DELETIONS && context.missing().lacks(part));
         messageRepair.giveUp(1, MissingData.ALL);
+        if (context.missing().lacks(RepairPart.DESCRIPTION)) {
+            metadata.producers().forgetAll();
+        }
         if (context.missing().lacks(RepairPart.IDS)) {
             forgetIdsIfAllAreMissing();
             metadata.extras().ids().readAgain();

@@ -39,6 +39,9 @@ final class StreamReplay {
     /** Whether the journal contained a new message. */
     private boolean hasAppended;
 
+    /** Whether entries may be missing between the messages, so that nothing says whose they are. */
+    private boolean hasGaps;
+
     /** The checkpoint covers the journal up to this position; consumers have their own positions. */
     private long checkpointPosition;
 
@@ -79,7 +82,12 @@ final class StreamReplay {
         }
         if (isNew && metadata.extras().replay(type, bytes, offset, length)) {
             context.progress().advanceTo(position);
-        } else if (type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE) {
+        } else if (isNew && type == JournalEntries.PRODUCERS) {
+            metadata.producers().replay(bytes, offset, length);
+            context.progress().advanceTo(position);
+        } else if (type == JournalEntries.MESSAGE_ID
+                || type == JournalEntries.NOTE
+                || type == JournalEntries.PRODUCERS) {
             return; // covered by the checkpoint
         } else if (type >= JournalEntries.CONSUMER_CREATE) {
             metadata.consumers().replay(type, bytes, offset, length, position);
@@ -136,6 +144,7 @@ final class StreamReplay {
             return isIntact; // an interrupted recovery has skipped an incomplete group, which would now appear complete
         }
         if (isIntact && RecordCodec.sequence(bytes, offset) > messages.totals().last()) {
+            hasGaps = true;
             loose.takeMessage(bytes, offset, length, place);
         } else {
             loose.takeOther(type, bytes, offset, length, place);
@@ -146,6 +155,7 @@ final class StreamReplay {
     /** Called at the end of a damaged range, of which {@code unknown} bytes may have belonged to any stream. */
     void endSalvage(long lost, long unknown) {
         loose.end();
+        hasGaps |= lost > 0;
         if (lost > 0 && doubtful > 0) {
             context.damage()
                     .report("Up to " + doubtful
@@ -161,6 +171,7 @@ final class StreamReplay {
         if (sequence <= messages.totals().last()) {
             return;
         }
+        hasGaps = true;
         forEachOfRest(new Filling(sequence, position));
         if (sequence > messages.totals().last()) {
             lose(sequence);
@@ -193,8 +204,12 @@ final class StreamReplay {
      * @return the files that are needed only until the next checkpoint
      */
     List<Path> end(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
+        long replayed = messages.totals().last();
         forEachOfRest(new Filling(Long.MAX_VALUE, context.progress().position()));
         forEachOfRest(new Removing());
+        if (hasGaps || lacksItsEnd || unknownBytes > 0 || messages.totals().last() > replayed) {
+            metadata.producers().forgetAll();
+        }
         long skipped = lacksItsEnd ? MISSING_MAX : missingAtEnd;
         if (skipped > 0) {
             context.damage()

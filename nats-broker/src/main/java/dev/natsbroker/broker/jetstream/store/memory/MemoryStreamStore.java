@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.memory;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
@@ -35,6 +36,7 @@ public final class MemoryStreamStore implements StreamStore {
     private final SequenceIndex index = new SequenceIndex();
     private final SubjectTable subjects;
     private final DedupeTable ids;
+    private final ProducerTable producers = new ProducerTable(this::lastSequence, (entry, length) -> {});
     private final MessageBlocks blocks = new MessageBlocks(new Places());
     private final MessageSearch search;
     private final LongConsumer heap;
@@ -115,6 +117,7 @@ public final class MemoryStreamStore implements StreamStore {
         int id = subjects.find(message.subject, message.subjectOffset, message.subjectLength);
         long previous = id == SubjectTable.NONE ? 0 : subjects.last(id);
         long place = blocks.put(message, previous);
+        producers.beforeAdvance();
         if (previous != 0) {
             blocks.next(index.place(previous), sequence);
             subjects.addTo(id, sequence);
@@ -143,6 +146,7 @@ public final class MemoryStreamStore implements StreamStore {
     @Override
     public void skipTo(long sequence, long timeNanos) {
         if (sequence > last) {
+            producers.beforeAdvance();
             goOnAfter(sequence);
             lastTimeNanos = timeNanos == 0 ? lastTimeNanos : timeNanos;
         }
@@ -365,6 +369,11 @@ public final class MemoryStreamStore implements StreamStore {
     @Override
     public MessageIdTable ids() {
         return ids;
+    }
+
+    @Override
+    public ProducerTable producers() {
+        return producers;
     }
 
     @Override

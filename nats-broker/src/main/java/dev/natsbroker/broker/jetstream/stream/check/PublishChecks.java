@@ -23,6 +23,7 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.jetstream.stream.schedule.ScheduleChecks;
 import dev.natsbroker.broker.message.ServerHeaders;
 import dev.natsbroker.broker.subject.Subjects;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -67,7 +68,7 @@ public final class PublishChecks {
     private final ScheduleChecks schedules;
     private final SessionReserve reserve;
     private final QueueSpace queueSpace;
-    private final StoredMessage first = new StoredMessage();
+    private final StoredMessage stored = new StoredMessage();
     private ApiError error = NONE;
 
     public PublishChecks(StreamContext context, MessageIds ids, UsageReport usage, StreamListeners listeners) {
@@ -256,6 +257,14 @@ public final class PublishChecks {
         return config.allowRollup() && !config.denyPurge();
     }
 
+    /** The total that a message of a counter has stored; null for other streams, and if the message is gone. */
+    public @Nullable String counterTotalAt(long sequence) {
+        BigInteger total = context.config().allowMsgCounter() && store.read(sequence, stored)
+                ? CounterRule.total(stored.buffer(), stored.payloadOffset(), stored.payloadLength())
+                : null;
+        return total == null ? null : total.toString();
+    }
+
     /** Makes space for the messages that pass these checks. */
     public QueueSpace queueSpace() {
         return queueSpace;
@@ -328,8 +337,8 @@ public final class PublishChecks {
 
     private long sizeOfFirst(NewMessage message) {
         long sequence = store.firstOf(message.subject, message.subjectOffset, message.subjectLength);
-        return store.read(sequence, first)
-                ? store.sizeOf(first.subjectLength(), first.headersLength(), first.payloadLength())
+        return store.read(sequence, stored)
+                ? store.sizeOf(stored.subjectLength(), stored.headersLength(), stored.payloadLength())
                 : 0;
     }
 }

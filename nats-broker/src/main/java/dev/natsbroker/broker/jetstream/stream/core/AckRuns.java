@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.stream.message.Stamp;
 import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,8 @@ import java.util.Arrays;
  *
  * A number may be followed by {@code _<tag>}. The field {@code proof} is then the sum of the tags, which shows the publisher that the sender of
  * the acknowledgement has seen each message.
+ *
+ * <p>Messages whose {@link Stamp} was honoured are <i>ordered</i>, and have their number and tag in that.
  *
  * <p>Owned by the lane; nothing is allocated for a message.
  */
@@ -35,6 +38,7 @@ final class AckRuns {
     private static final byte[] COMMA = ascii(",");
     private static final byte[] RUNS_END = ascii("]");
     private static final byte[] PROOF = ascii(",\"proof\":");
+    private static final byte[] ORDERED_END = ascii(PublishAcks.ORDERED_FIELD + "}");
     private static final byte[] END = ascii("}");
 
     /** The reply subject of the first message. */
@@ -42,6 +46,7 @@ final class AckRuns {
 
     private int replyLength;
     private int prefixLength;
+    private boolean areOrdered;
     private long[] fields = {};
     private int size;
     private int messages;
@@ -52,14 +57,9 @@ final class AckRuns {
     }
 
     /** Starts with the given message; returns false if its publisher has not asked for runs. Must be {@linkplain #isEmpty empty}. */
-    boolean start(long sequence, byte[] subject, int offset, int length) {
-        int end = offset + length;
-        int digits = end;
-        while (digits > offset && isOfNumberOrTag(subject[digits - 1])) {
-            digits--;
-        }
-        int marker = digits - MARKER.length;
-        if (marker < offset || !Arrays.equals(subject, marker, digits, MARKER, 0, MARKER.length)) {
+    boolean start(long sequence, boolean isOrdered, byte[] subject, int offset, int length) {
+        prefixLength = isOrdered ? length - Stamp.AFTER_NAME : prefixLengthOf(subject, offset, length);
+        if (prefixLength == 0) {
             return false;
         }
         if (reply.length < length) {
@@ -68,8 +68,20 @@ final class AckRuns {
         }
         System.arraycopy(subject, offset, reply, 0, length);
         replyLength = length;
-        prefixLength = digits - offset;
+        areOrdered = isOrdered;
         return append(sequence, subject, offset, length);
+    }
+
+    /** The length up to the number, or 0 if the subject has no marker. */
+    private static int prefixLengthOf(byte[] subject, int offset, int length) {
+        int digits = offset + length;
+        while (digits > offset && isOfNumberOrTag(subject[digits - 1])) {
+            digits--;
+        }
+        int marker = digits - MARKER.length;
+        return marker >= offset && Arrays.equals(subject, marker, digits, MARKER, 0, MARKER.length)
+                ? digits - offset
+                : 0;
     }
 
     private static boolean isOfNumberOrTag(byte b) {
@@ -77,26 +89,31 @@ final class AckRuns {
     }
 
     /** Adds a further message; returns false if it is of another publisher, or there is no room. */
-    boolean add(long sequence, byte[] subject, int offset, int length) {
+    boolean add(long sequence, boolean isOrdered, byte[] subject, int offset, int length) {
         return !isEmpty()
                 && messages < MESSAGES_MAX
-                && length > prefixLength
+                && isOrdered == areOrdered
+                && (isOrdered ? length == replyLength : length > prefixLength)
                 && Arrays.equals(subject, offset, offset + prefixLength, reply, 0, prefixLength)
                 && append(sequence, subject, offset, length);
     }
 
     private boolean append(long sequence, byte[] subject, int offset, int length) {
-        int from = offset + prefixLength;
         int end = offset + length;
+        if (areOrdered) {
+            return append(Stamp.numberOf(subject, end), sequence, Stamp.tagOf(subject, end));
+        }
+        int from = offset + prefixLength;
         int separator = from;
         while (separator < end && subject[separator] != TAG_SEPARATOR) {
             separator++;
         }
         long number = Digits.parse(subject, from, separator - from);
         long tag = separator == end ? 0 : Digits.parse(subject, separator + 1, end - separator - 1);
-        if (number < 0 || tag < 0 || tag > Integer.MAX_VALUE) {
-            return false;
-        }
+        return number >= 0 && tag >= 0 && tag <= Integer.MAX_VALUE && append(number, sequence, tag);
+    }
+
+    private boolean append(long number, long sequence, long tag) {
         if (continuesLastRun(number, sequence)) {
             fields[size - FIELDS + COUNT]++;
         } else if (size < fields.length) {
@@ -122,7 +139,8 @@ final class AckRuns {
     /** Moves what it has collected into {@code message}. {@code start} is the text of an acknowledgement up to its sequence. */
     void drainTo(OutboundMessage message, byte[] start) {
         long first = fields[SEQUENCE];
-        int rest = (messages == 1 ? 0 : runsLength()) + END.length;
+        byte[] end = areOrdered ? ORDERED_END : END;
+        int rest = (messages == 1 ? 0 : runsLength()) + end.length;
         message.to(reply, 0, replyLength)
                 .openBody(0, start.length + Digits.count(first) + rest)
                 .put(start)
@@ -130,7 +148,7 @@ final class AckRuns {
         if (messages > 1) {
             putRuns(message);
         }
-        message.put(END).close();
+        message.put(end).close();
         size = 0;
         messages = 0;
         proof = 0;

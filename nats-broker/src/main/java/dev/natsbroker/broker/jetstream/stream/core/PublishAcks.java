@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the acknowledgements of one stream as JSON: its name and the sequence, or an error (ADR-22). Owned by the lane. */
 final class PublishAcks {
+    static final String ORDERED_FIELD = ",\"ordered\":true";
+    static final String DUPLICATE_FIELD = ",\"duplicate\": true"; // the space is a quirk of the protocol
+
     private static final byte[] END = {'}'};
-    private static final byte[] DUPLICATE_END = ascii(",\"duplicate\": true}"); // the space is a quirk of the protocol
+    private static final byte[] DUPLICATE_END = ascii(DUPLICATE_FIELD + '}');
 
     static final byte[] NO_REPLY = {};
 
@@ -33,20 +36,16 @@ final class PublishAcks {
                 + ",\"seq\":");
     }
 
-    void stored(long sequence, byte[] reply, int offset, int length) {
-        send(sequence, END, reply, offset, length);
-    }
-
-    /** As {@link #stored}, but holds the acknowledgement until {@link #flush} if the publisher takes {@linkplain AckRuns runs}; returns whether. */
-    boolean collect(long sequence, byte[] reply, int offset, int length) {
-        if (runs.add(sequence, reply, offset, length)) {
+    /** Acknowledges a message, or holds the acknowledgement until {@link #flush} if the publisher takes {@linkplain AckRuns runs}; returns whether. */
+    boolean collect(long sequence, boolean isOrdered, byte[] reply, int offset, int length) {
+        if (runs.add(sequence, isOrdered, reply, offset, length)) {
             return true;
         }
         flush();
-        if (runs.start(sequence, reply, offset, length)) {
+        if (runs.start(sequence, isOrdered, reply, offset, length)) {
             return true;
         }
-        stored(sequence, reply, offset, length);
+        send(sequence, END, reply, offset, length);
         return false;
     }
 

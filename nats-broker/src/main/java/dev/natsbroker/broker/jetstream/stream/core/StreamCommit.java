@@ -18,12 +18,18 @@ import org.jspecify.annotations.Nullable;
  * Owned by the lane.
  */
 public final class StreamCommit implements CommitState, CommitQueue.Waiting {
+    /** The field of an acknowledgement which says that the stream has honoured the message's stamp. */
+    public static final String ORDERED_FIELD = PublishAcks.ORDERED_FIELD;
+
+    /** The field of an acknowledgement which says that the message's id was known. */
+    public static final String DUPLICATE_FIELD = PublishAcks.DUPLICATE_FIELD;
+
     private static final Consumer<ApiError> NOTHING = why -> {};
     private static final ApiError FAILED = JetStreamError.STREAM_STORE_FAILED.with(
             "the store has failed and rejects every change until the server is restarted: see its log");
 
     @SuppressWarnings("ArrayRecordComponent") // these records are never compared
-    private record InDoubt(long sequence, byte[] reply, ApiError why) {}
+    private record InDoubt(long sequence, boolean isOrdered, byte[] reply, ApiError why) {}
 
     private final StreamContext context;
     private final WritableStore store;
@@ -32,6 +38,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private final CommitQueue queue;
     private final PublishAcks acks;
     private final Duplicates duplicates = new Duplicates();
+    private final InOrder inOrder = new InOrder();
     private final boolean memory;
     private final boolean async;
     private long committed;
@@ -68,16 +75,25 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     /** Acknowledges the message that got {@code sequence} once it is durable (reply length 0: no ack is expected). */
     public void stored(long sequence, byte[] reply, int offset, int length) {
+        stored(sequence, false, reply, offset, length);
+    }
+
+    /** The same for a message whose stamp was honoured. */
+    public void storedInOrder(long sequence, byte[] reply, int offset, int length) {
+        stored(sequence, true, reply, offset, length);
+    }
+
+    private void stored(long sequence, boolean isOrdered, byte[] reply, int offset, int length) {
         int waiting = context.config().noAck() ? 0 : length;
         if (memory) {
-            settleIfFirst(durable(sequence, reply, offset, waiting));
+            settleIfFirst(durable(sequence, isOrdered, reply, offset, waiting));
             return;
         }
         if (async && waiting > 0) {
-            settleIfFirst(acks.collect(sequence, reply, offset, waiting) && signal());
+            settleIfFirst(acks.collect(sequence, isOrdered, reply, offset, waiting) && signal());
             waiting = 0;
         }
-        queue.await(store.position(), this, sequence, reply, offset, waiting);
+        queue.await(store.position(), isOrdered ? inOrder : this, sequence, reply, offset, waiting);
     }
 
     /** Acknowledges a message with further fields, e.g. {@code ,"val":"3"}. */
@@ -237,9 +253,13 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     @Override
     public boolean durable(long sequence, byte[] reply, int offset, int length) {
+        return durable(sequence, false, reply, offset, length);
+    }
+
+    private boolean durable(long sequence, boolean isOrdered, byte[] reply, int offset, int length) {
         committed = sequence;
         if (length > 0) {
-            acks.collect(sequence, reply, offset, length);
+            acks.collect(sequence, isOrdered, reply, offset, length);
         }
         return signal();
     }
@@ -253,8 +273,12 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     @Override
     public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
+        failed(why, sequence, false, reply, offset, length);
+    }
+
+    private void failed(ApiError why, long sequence, boolean isOrdered, byte[] reply, int offset, int length) {
         if (length > 0 && inDoubt != null) {
-            inDoubt.add(new InDoubt(sequence, Arrays.copyOfRange(reply, offset, offset + length), why));
+            inDoubt.add(new InDoubt(sequence, isOrdered, Arrays.copyOfRange(reply, offset, offset + length), why));
         } else if (length > 0) {
             acks.refused(why, reply, offset, length);
         }
@@ -269,7 +293,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     public void committedElsewhere(long sequence) {
         while (inDoubt != null && !inDoubt.isEmpty() && inDoubt.element().sequence <= sequence) {
             InDoubt first = inDoubt.remove();
-            acks.stored(first.sequence, first.reply, 0, first.reply.length);
+            acks.stored(first.sequence, first.isOrdered ? ORDERED_FIELD : null, first.reply, 0, first.reply.length);
         }
     }
 
@@ -304,6 +328,23 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     /** Sends the acknowledgements that would wait for the end of the batch; called when the stream stops. */
     public void flush() {
         acks.flush();
+    }
+
+    private final class InOrder implements CommitQueue.Waiting {
+        @Override
+        public boolean durable(long sequence, byte[] reply, int offset, int length) {
+            return StreamCommit.this.durable(sequence, true, reply, offset, length);
+        }
+
+        @Override
+        public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
+            StreamCommit.this.failed(why, sequence, true, reply, offset, length);
+        }
+
+        @Override
+        public void settled() {
+            StreamCommit.this.settled();
+        }
     }
 
     private final class Duplicates implements CommitQueue.Waiting {

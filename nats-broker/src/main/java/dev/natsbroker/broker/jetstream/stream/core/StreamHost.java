@@ -125,6 +125,11 @@ public interface StreamHost {
         return null;
     }
 
+    /** Whether every server that holds the stream, or may get it, remembers producers: releases before 0.5.0 do not. */
+    default boolean allServersKeepProducers() {
+        return true;
+    }
+
     /** The servers that hold the stream; null without a cluster. */
     default @Nullable ClusterInfo cluster() {
         return null;

@@ -72,11 +72,16 @@ public final class IncomingMessage {
         begin(false);
         headers(bytes, body, headersLength, keepsSender);
         if (headers.has(PublishHeader.DEAD_LETTER_PATH)) {
-            deadLetter = replyHas(DEAD_LETTER_REPLY_BYTES, replyHas(GATEWAY_REPLY, 0) ? GATEWAY_PREFIX_LENGTH : 0);
+            deadLetter = replyHas(DEAD_LETTER_REPLY_BYTES, gatewayPrefixLength());
             if (!deadLetter) {
                 rewrite(edit().remove(PublishHeader.DEAD_LETTER_PATH.guard())); // consumers detect loops by it
             }
         }
+    }
+
+    /** How much a gateway has put before the reply subject. */
+    public int gatewayPrefixLength() {
+        return replyLength > GATEWAY_PREFIX_LENGTH && replyHas(GATEWAY_REPLY, 0) ? GATEWAY_PREFIX_LENGTH : 0;
     }
 
     private boolean replyHas(byte[] text, int at) {

@@ -32,6 +32,7 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
     public static final byte LOST = 7;
     public static final byte DELETIONS = 8;
     public static final byte MANIFEST = 9;
+    public static final byte PRODUCERS = 10;
     static final byte CONSUMER_PACK = 16;
 
     /** Where the body starts. */

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumers the ids of the consumers, including missing ones
  * @param idFiles the names of the message id files
  * @param hasNote whether there is a note on the clock
+ * @param hasProducers whether there is a file of producers
  * @param extent null if written by version 0.2.0
  */
 public record Inventory(
@@ -17,6 +18,7 @@ public record Inventory(
         List<Integer> consumers,
         List<String> idFiles,
         boolean hasNote,
+        boolean hasProducers,
         @Nullable Extent extent) {
     /**
      * The progress of the stream: enough for a store that is older, or has lost its checkpoint, to follow the log from there.

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file.format;
 
 /** The kinds of data that a stream replica can lack. Each part is a set of numbers; a repair requests the parts in this order. Stored by ordinal. */
 public enum RepairPart {
-    /** The configuration and the note, as the single number 1. */
+    /** The configuration, the note and the producers, as the single number 1. */
     DESCRIPTION,
     /** Consumers, by id. Their local state is stale and accepts no changes. */
     CONSUMERS,

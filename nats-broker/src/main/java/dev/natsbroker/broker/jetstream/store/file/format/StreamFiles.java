@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *                msgs/PART.CHECKPOINT.ids        message ids, which may outlive their messages
  *                subjects/, ids/                 the indexes of a large stream; derived
  *                clock                           a note of the stream on its clock and its sources
+ *                CHECKPOINT.producers            the producers at that checkpoint, if the stream has ever had one
  *                lost                            sequences that could not be read, if there are any
  *                imported                        segments may have the asset id of an earlier store of the stream
  *                stream.copy                     backup of stream.meta
@@ -36,6 +37,7 @@ public record StreamFiles(Path directory) {
     private static final Pattern SEGMENT = Pattern.compile("(\\d{20})(?:\\.(\\d{1,9}))?\\.seg");
     private static final Pattern INDEX = Pattern.compile("(\\d{20})(?:\\.(\\d{1,9}))?\\.idx");
     private static final Pattern IDS = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})\\.ids");
+    private static final Pattern PRODUCERS = Pattern.compile("(\\d{1,18})\\.producers");
     private static final String TRASH = ".deleted-";
     private static final String STATE = ".state";
     private static final String COPY = ".copy";
@@ -65,6 +67,16 @@ public record StreamFiles(Path directory) {
 
     public Path note() {
         return directory.resolve("clock");
+    }
+
+    public Path producers(long checkpoint) {
+        return directory.resolve(checkpoint + ".producers");
+    }
+
+    /** The checkpoint in the name of a file of producers; -1 for any other file. */
+    public static long checkpointOfProducers(Path path) {
+        Matcher matcher = PRODUCERS.matcher(String.valueOf(path.getFileName()));
+        return matcher.matches() ? Long.parseLong(matcher.group(1)) : -1;
     }
 
     /** A marker that exists if the store was created by a {@code StoreExport}. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
+import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
@@ -30,7 +31,11 @@ public record FileMessages(
      * @param journalIsWhole whether the journal has every entry since the last checkpoint
      */
     public static FileMessages of(
-            StoreContext context, FileStoreOptions options, DiskIndexes indexes, boolean journalIsWhole) {
+            StoreContext context,
+            FileStoreOptions options,
+            DiskIndexes indexes,
+            ProducerTable producers,
+            boolean journalIsWhole) {
         Segments segments = new Segments(context, options.indexBytesMax());
         MessageTotals totals = new MessageTotals(segments);
         ChainSearch chains = new ChainSearch(segments);
@@ -58,8 +63,8 @@ public record FileMessages(
                 new MessageReading(context, locator, segments, reader, compression, totals, removal),
                 removal,
                 changes,
-                new LoggedChanges(context, segments, writer, compression, totals, changes, removal),
-                new LoggedPurges(context, subjects, segments, writer, totals, search, changes),
+                new LoggedChanges(context, segments, writer, compression, totals, changes, removal, producers),
+                new LoggedPurges(context, subjects, segments, writer, totals, search, changes, producers),
                 new SegmentCapture(context, options.compactionsMax(), segments, reader, writer, totals, removal));
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
@@ -18,6 +19,7 @@ public final class LoggedChanges {
     private final MessageTotals totals;
     private final MessageChanges changes;
     private final MessageRemoval removal;
+    private final ProducerTable producers;
 
     private final RecordCodec codec = new RecordCodec();
 
@@ -28,7 +30,8 @@ public final class LoggedChanges {
             PayloadCompression compression,
             MessageTotals totals,
             MessageChanges changes,
-            MessageRemoval removal) {
+            MessageRemoval removal,
+            ProducerTable producers) {
         this.context = context;
         this.segments = segments;
         this.writer = writer;
@@ -36,6 +39,7 @@ public final class LoggedChanges {
         this.totals = totals;
         this.changes = changes;
         this.removal = removal;
+        this.producers = producers;
     }
 
     public void beginGroup() {
@@ -62,6 +66,7 @@ public final class LoggedChanges {
         byte[] buffer = writer.buffer();
         int length = codec.encode(buffer, at, message, compression);
         boolean written = writer.writeAhead(length);
+        producers.beforeAdvance();
         context.entries().append(buffer, at, length);
         try {
             changes.append(buffer, at, length, at);
@@ -80,6 +85,7 @@ public final class LoggedChanges {
         }
         requireSpaceInLog();
         writer.ensureCapacity(totals.last() + 1);
+        producers.beforeAdvance();
         context.entries().skip(sequence, timeNanos);
         try {
             changes.skip(sequence, timeNanos);

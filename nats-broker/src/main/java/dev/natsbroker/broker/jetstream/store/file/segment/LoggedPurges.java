@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
+import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
@@ -20,7 +21,8 @@ public record LoggedPurges(
         SegmentWriter writer,
         MessageTotals totals,
         SubjectSearch search,
-        MessageChanges changes) {
+        MessageChanges changes,
+        ProducerTable producers) {
     /** Up to this many messages to keep are found one by one; more are counted by segment. */
     private static final int FEW_KEPT = 64;
 
@@ -128,6 +130,7 @@ public record LoggedPurges(
         private int goOn(@Nullable MessagePurge begun, int work) {
             if (begun == null && jump > totals.last()) {
                 writer.ensureCapacity(totals.last() + 1);
+                producers.beforeAdvance();
             }
             if (begun == null || loggedFor != context.progress().checkpointNumber()) {
                 loggedFor = context.progress().checkpointNumber();

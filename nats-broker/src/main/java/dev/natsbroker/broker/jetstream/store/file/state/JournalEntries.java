@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
  *   GROUP_END        nothing
  *   MESSAGE_ID       sequence u64 | date i64 | id, of a message that was skipped
  *   NOTE             the stream's note
+ *   PRODUCERS        a change of the {@link dev.natsbroker.broker.jetstream.store.ProducerTable}
  * </pre>
  *
  * A purge is logged with its resolved bounds, so that replaying it is idempotent.
@@ -40,6 +41,7 @@ public final class JournalEntries {
     public static final byte GROUP_END = 11;
     public static final byte MESSAGE_ID = 12;
     public static final byte NOTE = 13;
+    public static final byte PRODUCERS = 14;
 
     /** The length of a REMOVE that erases a range. */
     public static final int ERASE_RANGE_BYTES = 25;
@@ -120,6 +122,10 @@ public final class JournalEntries {
 
     public void note(byte[] bytes) {
         ofStream(NOTE, bytes, 0, bytes.length);
+    }
+
+    public void producers(byte[] entry, int length) {
+        ofStream(PRODUCERS, entry, 0, length);
     }
 
     public void streamUpdate(byte[] meta) {

@@ -1,0 +1,133 @@
+package dev.natsbroker.broker.jetstream.stream.message;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The last token of a reply subject by which a producer numbers its messages. Its fields are big-endian, in the digits of base64url. See
+ * docs/producers.md. Reused; owned by the lane.
+ *
+ * <pre>
+ *   0      4      12       20       23      24        25    33
+ *   | $SEQ | name | number | behind | flags | attempt | tag |
+ * </pre>
+ */
+public final class Stamp {
+    /** How many characters follow the name, with which the text of the producer ends. */
+    public static final int AFTER_NAME = 21;
+
+    private static final int LENGTH = 33;
+    private static final int NAME_AT = 4;
+    private static final int NUMBER_AT = 12;
+    private static final int DETAILS_AT = 20;
+    private static final int TAG_AT = 25;
+    private static final int DIGIT_BITS = 6;
+    private static final int BEHIND_LIMIT = 1 << 16;
+
+    private static final int OPEN = 1;
+    private static final int REPEAT = 2;
+    private static final int STRICT = 4;
+    private static final int FALLBACK_ID = 8;
+
+    private static final byte[] MARKER = "$SEQ".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] DIGITS = digits();
+
+    private long number;
+    private long details;
+    private long tag;
+
+    private static byte[] digits() {
+        String alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+        byte[] values = new byte[256];
+        Arrays.fill(values, (byte) -1);
+        for (int i = 0; i < alphabet.length(); i++) {
+            values[alphabet.charAt(i)] = (byte) i;
+        }
+        return values;
+    }
+
+    /** Reads the stamp of a reply subject; returns false if it has none, or a malformed one. */
+    public boolean read(byte[] reply, int offset, int length) {
+        int at = offset + length - LENGTH;
+        if (at < offset || reply[at] != '$' || !isMarkedToken(reply, offset, at)) {
+            return false;
+        }
+        number = numberOf(reply, offset + length);
+        details = parse(reply, at + DETAILS_AT, at + TAG_AT);
+        tag = tagOf(reply, offset + length);
+        return (parse(reply, at + NAME_AT, at + NUMBER_AT) | number | details | tag) >= 0
+                && behind() < Math.min(number, BEHIND_LIMIT)
+                && (!isOpen() || number == 1);
+    }
+
+    private static boolean isMarkedToken(byte[] reply, int offset, int at) {
+        return (at == offset || reply[at - 1] == '.') && Arrays.equals(reply, at, at + NAME_AT, MARKER, 0, NAME_AT);
+    }
+
+    /** The number in the stamp that ends at {@code end}. */
+    public static long numberOf(byte[] reply, int end) {
+        return parse(reply, end - LENGTH + NUMBER_AT, end - LENGTH + DETAILS_AT);
+    }
+
+    /** The tag in the stamp that ends at {@code end}. */
+    public static long tagOf(byte[] reply, int end) {
+        return parse(reply, end - LENGTH + TAG_AT, end);
+    }
+
+    /** Negative if a character is no digit, whose -1 sets the sign for good. */
+    private static long parse(byte[] text, int from, int to) {
+        long value = 0;
+        for (int i = from; i < to; i++) {
+            value = value << DIGIT_BITS | DIGITS[text[i] & 0xFF];
+        }
+        return value;
+    }
+
+    /** Counts the producer's messages, from 1. */
+    public long number() {
+        return number;
+    }
+
+    private long behind() {
+        return details >>> 2 * DIGIT_BITS;
+    }
+
+    /** The lowest number whose outcome the producer still waits for. */
+    public long floor() {
+        return number - behind();
+    }
+
+    /** The fields between the number and the tag, as the tag covers them. */
+    public long details() {
+        return details;
+    }
+
+    /** The 48 bits that authenticate the number and the details. */
+    public long tag() {
+        return tag;
+    }
+
+    /** Whether it is the first message of a producer, which has no key yet. */
+    public boolean isOpen() {
+        return has(OPEN);
+    }
+
+    /** Whether an earlier attempt may have been stored. */
+    public boolean isRepeat() {
+        return has(REPEAT);
+    }
+
+    /** Whether a refusal leaves the number unused, so that no later message passes this one. */
+    public boolean isStrict() {
+        return has(STRICT);
+    }
+
+    /** Whether the message's id is only meant for servers that ignore stamps. */
+    public boolean hasFallbackId() {
+        return isOpen() && has(FALLBACK_ID);
+    }
+
+    private boolean has(int flag) {
+        return (details >>> DIGIT_BITS & flag) != 0;
+    }
+}

@@ -1,0 +1,181 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import static dev.natsbroker.broker.jetstream.stream.TestProducer.REPEAT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.engine.ProducerModel;
+import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import dev.natsbroker.broker.jetstream.stream.TestProducer;
+import dev.natsbroker.broker.runtime.Sweep;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Every replica that comes to lead a stream knows its producers. */
+@Tag("full")
+class ReplicatedProducersTest {
+    private static final Duration CHECKPOINTED = Duration.ofSeconds(70);
+
+    @Sweep(6)
+    void shouldStoreEachNumberOnceThroughCrashesNewLeadersAndMoves(long seed) {
+        FaultyCluster cluster = new FaultyCluster(seed, false);
+
+        new ProducerModel(cluster, cluster.random).run(seed % 2 == 0 ? List.of(3) : List.of(3, 1));
+
+        cluster.assertNoFaults();
+    }
+
+    @Nested
+    class OnThreeServers {
+        private final ClusterSimulation cluster = new ClusterSimulation(761, List.of(3));
+        private final World world = cluster.world;
+        private final SimulatedClient client = cluster.client;
+        private final TestProducer producer = new TestProducer("_R.p.", 1);
+
+        @BeforeEach
+        void createStream() {
+            world.checkpointBytes = List.of(2_000);
+            cluster.found();
+            client.insist("STREAM.CREATE.s", config(3), any -> true);
+            lead("S1");
+        }
+
+        private static String config(int replicas) {
+            return "{'name':'s','num_replicas':" + replicas + '}';
+        }
+
+        private String send(String reply) {
+            List<Heard> answers = client.gather(
+                    reply,
+                    heard -> client.ask("s", reply, List.of(), ".".repeat(200), heard),
+                    answer -> !answer.hasStatus(503) && !answer.payload().contains("10008"));
+            return answers.get(answers.size() - 1).payload();
+        }
+
+        /** Each message is followed by one of another publisher, and the producer waits for all but its first. */
+        private void publish(int first, int last) {
+            for (int number = first; number <= last; number++) {
+                if (number == 1) {
+                    producer.opened(send(producer.open()));
+                } else {
+                    send(producer.reply(number, number - 2, 0));
+                }
+                send("_R.other");
+            }
+        }
+
+        private void assertRemembers(int last) {
+            for (int number = 2; number <= last + 1; number++) {
+                assertThat(send(producer.reply(number, number - 2, REPEAT)))
+                        .isEqualTo("{\"stream\":\"s\",\"seq\":%d,\"ordered\":true}", 2 * number - 1);
+            }
+        }
+
+        private JsonNode servers() {
+            return client.insist(
+                            "STREAM.INFO.s",
+                            "",
+                            info -> info.path("cluster").has("leader")
+                                    && !info.path("cluster").has("desired"))
+                    .path("cluster");
+        }
+
+        private void lead(String server) {
+            for (int i = 0; !servers().path("leader").asString().equals(server); i++) {
+                assertThat(i).as("attempts to make %s the leader", server).isLessThan(50);
+                client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + server + "'}}");
+                world.runFor(Duration.ofSeconds(1));
+            }
+        }
+
+        private SimulatedDisk kill(String server) {
+            world.servers.get(server).kill();
+            return world.servers.get(server).disk.image(false);
+        }
+
+        @Test
+        void shouldKeepThemWhenTheStreamIsScaledDownAndUp() {
+            publish(1, 3);
+
+            for (int replicas : List.of(1, 3)) {
+                client.insist("STREAM.UPDATE.s", config(replicas), any -> true);
+                assertThat(servers().path("replicas")).hasSize(replicas - 1);
+            }
+            lead("S2");
+
+            assertRemembers(3);
+        }
+
+        @Test
+        void shouldFetchThemAfterALongAbsenceWhileTheyGoOn() {
+            publish(1, 3);
+            SimulatedDisk disk = kill("S3");
+            publish(4, 30);
+            world.runFor(CHECKPOINTED);
+
+            cluster.start("S3", disk);
+            publish(31, 90);
+            cluster.awaitHealth();
+            lead("S3");
+
+            assertRemembers(90);
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void shouldFetchATableThatIsDamagedOrMissing(boolean isMissing) throws IOException {
+            publish(1, 20);
+            world.runFor(CHECKPOINTED);
+            SimulatedDisk disk = kill("S3");
+            var tables = disk.files(file -> file.toString().endsWith(".producers"));
+            assertThat(tables).hasSize(1);
+            if (isMissing) {
+                disk.delete(tables.get(0));
+            } else {
+                disk.flipRandomBit(tables.get(0));
+            }
+
+            cluster.start("S3", disk);
+            cluster.awaitHealth();
+            lead("S3");
+
+            assertRemembers(20);
+        }
+
+        @Test
+        void shouldPromiseNothingFromTheArrivalOfAnOlderServerUntilItIsUpgraded() {
+            publish(1, 2);
+            SimulatedDisk disk = kill("S3");
+
+            OldServer old = OldServer.start(world, "S3", OldServer.RELEASE_4);
+            world.runFor(Duration.ofSeconds(5));
+            assertThat(send(producer.reply(3, 0, 0))).doesNotContain("ordered");
+            old.kill();
+            world.runFor(CHECKPOINTED);
+            assertThat(send(producer.open())).as("while it is down").doesNotContain("ordered");
+
+            cluster.start("S3", disk);
+            cluster.awaitHealth();
+            lead("S3");
+            assertThat(send(producer.reply(4, 0, 0))).as("with the old key").doesNotContain("ordered");
+            assertThat(send(producer.open())).contains("\"key\"");
+        }
+
+        @Test
+        void shouldGiveKeysWhileAServerIsDownThatTheLeaderHasNeverHeard() {
+            kill("S3");
+            cluster.start("S1", kill("S1"));
+            cluster.start("S2", kill("S2"));
+
+            assertThat(send(producer.open())).contains("\"key\"");
+        }
+    }
+}
