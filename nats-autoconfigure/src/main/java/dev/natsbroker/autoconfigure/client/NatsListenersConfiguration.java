@@ -15,6 +15,7 @@ import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.topology.Topology;
 import io.micrometer.observation.ObservationRegistry;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -35,6 +36,12 @@ class NatsListenersConfiguration {
     @Bean
     static LazyInitializationExcludeFilter natsListenerLazyInitializationExcludeFilter() {
         return (name, definition, type) -> ListenerTypes.hasListeners(type);
+    }
+
+    @Bean
+    @RegisterReflectionForBinding(ListenerOverrides.class)
+    ListenerPropertiesById natsListenerPropertiesById(Environment environment) {
+        return new ListenerPropertiesById(environment);
     }
 
     @Bean(NatsListenerContainerFactory.BEAN_NAME)

@@ -157,6 +157,8 @@ class NatsPropertiesMetadataTest {
                 .filter(name -> !prefix.contains("object-store") || !KEY_VALUE_ONLY.contains(name))
                 .forEach(name -> expected.put(prefix + name, "*")));
 
+        ListenerProperty.KEYS.forEach(key -> expected.put("nats.jetstream.listeners.<id>." + key, "*"));
+
         Map<String, String> onPage = page();
 
         assertThat(onPage.keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());

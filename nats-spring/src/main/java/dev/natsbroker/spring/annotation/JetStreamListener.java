@@ -31,7 +31,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * apply across several types of message.
  *
  * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions. Unset attributes use the defaults of the
- * container factory.
+ * container factory. With Spring Boot, the properties {@code nats.jetstream.listeners.<id>.*} replace the attributes.
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

@@ -55,9 +55,12 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
     public void register(ListenerBean bean, NatsListenerEndpointRegistry registry) {
         for (Map.Entry<Method, List<JetStreamListener>> method :
                 bean.annotatedMethods(JetStreamListener.class).entrySet()) {
-            for (JetStreamListener annotation : method.getValue()) {
+            for (JetStreamListener written : method.getValue()) {
+                String id = bean.idOf(written.id(), method.getKey(), registry);
+                JetStreamListener annotation =
+                        OverriddenAttributes.of(written, id, bean.values().getBeanFactory());
                 NatsListenerContainerFactory factory = bean.containerFactory(annotation.containerFactory());
-                registry.register(methodEndpoint(bean, method.getKey(), annotation, registry), factory);
+                registry.register(methodEndpoint(bean, method.getKey(), annotation, id), factory);
             }
         }
         List<JetStreamListener> onClass = onClass(bean.targetClass());
@@ -65,39 +68,38 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
         Assert.isTrue(
                 handlers.isEmpty() || !onClass.isEmpty(),
                 "It has @JetStreamHandler methods, but no consumer for them; annotate the class with @JetStreamListener");
-        for (JetStreamListener annotation : onClass) {
+        for (JetStreamListener written : onClass) {
+            String named = bean.values().text("id", written.id());
+            String id = named.isEmpty() ? registry.uniqueId(bean.name()) : named;
+            JetStreamListener annotation =
+                    OverriddenAttributes.of(written, id, bean.values().getBeanFactory());
             NatsListenerContainerFactory factory = bean.containerFactory(annotation.containerFactory());
-            registry.register(classEndpoint(bean, handlers, annotation, registry), factory);
+            registry.register(classEndpoint(bean, handlers, annotation, id), factory);
         }
     }
 
     private static JetStreamListenerEndpoint methodEndpoint(
-            ListenerBean bean, Method method, JetStreamListener annotation, NatsListenerEndpointRegistry registry) {
+            ListenerBean bean, Method method, JetStreamListener annotation, String id) {
         Assert.isTrue(
                 annotation.typeHeader().isEmpty() && annotation.payloadType() == Void.class,
                 () -> "Method " + method.getName()
                         + " has typeHeader or payloadType, which choose among the methods of a class;"
                         + " remove them, or move @JetStreamListener to the class");
-        JetStreamListenerEndpoint endpoint =
-                endpoint(bean.idOf(annotation.id(), method, registry), annotation, bean.values());
+        JetStreamListenerEndpoint endpoint = endpoint(id, annotation, bean.values());
         endpoint.setMethod(bean.bean(), bean.invocableMethod(method), annotation.batch());
         endpoint.setSendTo(bean.sendTo(method));
         return endpoint;
     }
 
     private static JetStreamListenerEndpoint classEndpoint(
-            ListenerBean bean,
-            List<ListenerClass.Handler> handlers,
-            JetStreamListener annotation,
-            NatsListenerEndpointRegistry registry) {
+            ListenerBean bean, List<ListenerClass.Handler> handlers, JetStreamListener annotation, String id) {
         Assert.isTrue(
                 !annotation.batch(),
                 "A listener class chooses a method for each message, and so cannot take batches; put @JetStreamListener on one method");
         AttributeResolver values = bean.values();
-        String id = values.text("id", annotation.id());
+
         String typeHeader = values.text("typeHeader", annotation.typeHeader());
-        JetStreamListenerEndpoint endpoint =
-                endpoint(id.isEmpty() ? registry.uniqueId(bean.name()) : id, annotation, values);
+        JetStreamListenerEndpoint endpoint = endpoint(id, annotation, values);
         endpoint.setListenerClass(new ListenerClass(
                 bean.bean(),
                 handlers,
