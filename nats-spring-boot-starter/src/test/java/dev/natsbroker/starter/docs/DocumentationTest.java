@@ -24,6 +24,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -31,6 +32,7 @@ import org.springframework.core.io.ByteArrayResource;
 /** What readers copy from the pages works. */
 @Tag("full")
 class DocumentationTest {
+    private static final String LISTENERS = "nats.jetstream.listeners";
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>(.*?)</dependency>");
 
     @Test
@@ -53,7 +55,8 @@ class DocumentationTest {
                 if (!isOfTheTutorial(snippet)) {
                     bind(all, NatsBrokerProperties.PREFIX, NatsBrokerProperties.class);
                 }
-                bind(without(all, NatsBrokerProperties.PREFIX), "nats", NatsProperties.class);
+                bind(without(without(all, NatsBrokerProperties.PREFIX), LISTENERS), "nats", NatsProperties.class);
+                requireKnownListenerKeys(all);
             }
         });
     }
@@ -80,6 +83,18 @@ class DocumentationTest {
     private static ConfigurationPropertySource without(ConfigurationPropertySource source, String prefix) {
         ConfigurationPropertyName left = ConfigurationPropertyName.of(prefix);
         return source.filter(name -> !left.equals(name) && !left.isAncestorOf(name));
+    }
+
+    /** An id may have dots, so these are not bound as a map. Another test holds the page of properties to the code. */
+    private static void requireKnownListenerKeys(ConfigurationPropertySource source) throws IOException {
+        List<String> keys = Pattern.compile(Pattern.quote(LISTENERS + ".<id>") + "(\\.[a-z.-]+)")
+                .matcher(Files.readString(Path.of("../docs/client-properties.md")))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+        assertThat(((IterableConfigurationPropertySource) source).stream())
+                .filteredOn(ConfigurationPropertyName.of(LISTENERS)::isAncestorOf)
+                .allMatch(name -> keys.stream().anyMatch(name.toString()::endsWith));
     }
 
     /** Unknown names are errors, also where an application would pass over them. */
