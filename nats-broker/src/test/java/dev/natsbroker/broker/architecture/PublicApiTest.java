@@ -86,7 +86,7 @@ class PublicApiTest {
         assertThat(libraries)
                 .isNotEmpty()
                 .allSatisfy(module -> assertThat(SourceTree.read(module.resolve("pom.xml")))
-                        .as("%s has only API, so japicmp compares all of it", module)
+                        .as("japicmp compares all that the jars in %s/src/api have", module)
                         .contains("japicmp-maven-plugin")
                         .doesNotContain("<include>dev.natsbroker", "<exclude>dev.natsbroker"));
     }

@@ -32,7 +32,7 @@ public final class DefaultReplicas {
     }
 
     /**
-     * Creates the stream with the default number of replicas, ignoring the configured number. For internal use.
+     * Creates the stream with the default number of replicas, ignoring the configured number.
      *
      * @param options JetStream API prefix or domain, null for the default
      * @throws TopologyException with the code 10008 while required servers are offline

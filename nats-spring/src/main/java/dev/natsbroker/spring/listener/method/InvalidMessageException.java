@@ -15,7 +15,7 @@ public class InvalidMessageException extends NatsException {
         super(message, cause);
     }
 
-    /** Describes what is wrong with the message for its sender, without internal class names. */
+    /** Describes what is wrong with the message for its sender, without the application's class names. */
     public String getReason() {
         Throwable cause = getCause();
         String text = cause == null ? getMessage() : cause.getMessage();

@@ -1,0 +1,174 @@
+package dev.natsbroker.spring.architecture;
+
+import java.lang.module.ModuleDescriptor.Version;
+import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.spring.architecture.PublicType.Declaration;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.Opcodes;
+
+/** Each public type of the Spring modules is either API, with its first release and a place in the manual, or marked as internal. */
+@Tag("full")
+class PublicApiTest {
+    private static final String OR_INTERNAL =
+            "; if no application has a reason to name it, make it package-private, or give it @API(status = API.Status.INTERNAL) and @hidden";
+
+    private static final Path PAGE = Path.of("../docs/starter-api.md");
+    private static final List<Path> SOURCES = SpringModules.sources("src/main/java");
+    private static final List<PublicType> TYPES = PublicType.in(SOURCES);
+    private static final List<PublicType> API = TYPES.stream().filter(PublicType::isApi).toList();
+
+    private static Stream<Path> packages() {
+        return SOURCES.stream().filter(source -> source.endsWith("package-info.java"));
+    }
+
+    @Test
+    void shouldSayOfEveryPackageWhetherItIsApi() {
+        assertThat(packages())
+                .filteredOn(info -> !SpringModules.read(info).matches("(?s).*@API\\(status = API\\.Status\\.(STABLE|INTERNAL)\\).*"))
+                .as("packages that lack @API(status = API.Status.INTERNAL), or STABLE if they have types for applications")
+                .isEmpty();
+    }
+
+    @Test
+    void shouldNameTheFirstReleaseOfEachApiType() {
+        Map<String, String> released = firstReleases();
+        String next = matches(SpringModules.read(Path.of("../pom.xml")), "<version>(\\d+\\.\\d+\\.\\d+)").get(0);
+
+        assertThat(API)
+                .isNotEmpty()
+                .filteredOn(type -> !type.since().equals(released.getOrDefault(type.name(), next)))
+                .map(type -> type.declaration().place() + " needs @since " + released.getOrDefault(type.name(), next))
+                .as("API types without their first release" + OR_INTERNAL)
+                .isEmpty();
+    }
+
+    @Test
+    void shouldListExactlyTheApiInTheManual() {
+        List<String> listed = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|.*\\|(.*)\\|$")
+                .matcher(SpringModules.read(PAGE))
+                .results()
+                .flatMap(row -> matches(row.group(2), "`@?(\\w+)`").stream().map(type -> "dev.natsbroker." + row.group(1) + "." + type))
+                .toList();
+        List<String> api = API.stream().filter(PublicType::isTopLevel).map(PublicType::name).toList();
+
+        assertThat(api).filteredOn(type -> !listed.contains(type)).as("API types that the row of their package in " + PAGE + " lacks" + OR_INTERNAL).isEmpty();
+        assertThat(listed).filteredOn(type -> !api.contains(type)).as("types in " + PAGE + " that are no API").isEmpty();
+    }
+
+    @Test
+    void shouldHandOutInternalTypesOnlyFromInternalMembers() {
+        List<PublicType> internal = TYPES.stream().filter(type -> type.isTopLevel() && !type.isApi()).toList();
+
+        assertThat(API.stream().flatMap(type -> leaks(type, internal)))
+                .as("members of the API with internal types: give the member @API(status = API.Status.INTERNAL) and @hidden, or make the type API")
+                .isEmpty();
+    }
+
+    private static Stream<String> leaks(PublicType type, List<PublicType> internal) {
+        String code = SpringModules.read(type.source());
+        List<String> inScope = internal.stream()
+                .filter(other -> other.packageName().equals(type.packageName()) || code.contains(other.name()))
+                .map(PublicType::simpleName)
+                .toList();
+        return promised(type).flatMap(member -> member.words().stream().filter(inScope::contains).map(used -> member.place() + " names " + used));
+    }
+
+    private static Stream<Declaration> promised(PublicType type) {
+        return declarations(type).filter(declaration -> !declaration.isMarkedInternal());
+    }
+
+    private static Stream<Declaration> declarations(PublicType type) {
+        return Stream.concat(Stream.of(type.declaration()), type.members().stream());
+    }
+
+    @Test
+    void shouldNotCallTheApiInternal() {
+        assertThat(API.stream().flatMap(PublicApiTest::promised))
+                .filteredOn(declaration -> declaration.javadoc().toLowerCase(Locale.ROOT).contains("internal"))
+                .map(Declaration::place)
+                .as("API whose Javadoc says \"internal\"" + OR_INTERNAL)
+                .isEmpty();
+    }
+
+    @Test
+    void shouldHideWhatIsInternalFromTheJavadoc() {
+        assertThat(TYPES.stream().filter(type -> !type.isInInternalPackage()).flatMap(PublicApiTest::declarations))
+                .filteredOn(declaration -> declaration.isMarkedInternal() != declaration.javadoc().contains("@hidden"))
+                .map(Declaration::place)
+                .as("declarations with only one of @API(status = API.Status.INTERNAL) and @hidden")
+                .isEmpty();
+    }
+
+    @Test
+    void shouldLeaveInternalPackagesOutOfTheJavadoc() {
+        assertThat(SpringModules.ALL).allSatisfy(module -> {
+            Path root = module.resolve("src/main/java");
+            assertThat(matches(SpringModules.read(module.resolve("pom.xml")), "<sourceFileExclude>(.*)/\\*\\.java<"))
+                    .as("sourceFileExcludes of Javadoc in %s/pom.xml", module)
+                    .map(folder -> root.resolve(folder).resolve("package-info.java"))
+                    .containsExactlyInAnyOrderElementsOf(packages().filter(info -> info.startsWith(root) && PublicType.isInternalPackage(info)).toList());
+        });
+    }
+
+    /** Without it, compilers warn in the programs of users. */
+    @Test
+    void shouldBringTheAnnotationAlong() {
+        assertThat(TYPES.stream().map(PublicType::module).distinct())
+                .allSatisfy(module -> assertThat(SpringModules.read(module.resolve("pom.xml")))
+                        .as("%s/pom.xml", module)
+                        .containsPattern("<artifactId>apiguardian-api</artifactId>\\s*</dependency>"));
+    }
+
+    /** The first release of each public type, by its binary name. */
+    private static Map<String, String> firstReleases() {
+        Map<String, String> releases = new HashMap<>();
+        for (Path module : SpringModules.ALL) {
+            for (Path jar : SpringModules.files(module.resolve("src/api"), ".jar")) {
+                String release = matches(jar.toString(), "-([\\d.]+)\\.jar").get(0);
+                publicTypesIn(jar).forEach(type -> releases.merge(type, release, PublicApiTest::earlier));
+            }
+        }
+        return releases;
+    }
+
+    private static String earlier(String one, String other) {
+        return Version.parse(one).compareTo(Version.parse(other)) < 0 ? one : other;
+    }
+
+    private static List<String> publicTypesIn(Path jar) {
+        List<String> types = new ArrayList<>();
+        try (JarFile file = new JarFile(jar.toFile())) {
+            for (JarEntry entry : file.stream().toList()) {
+                try (InputStream bytes = file.getInputStream(entry)) {
+                    ClassReader type = new ClassReader(bytes);
+                    if ((type.getAccess() & Opcodes.ACC_PUBLIC) != 0) {
+                        types.add(type.getClassName().replace('/', '.'));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return types;
+    }
+
+    private static List<String> matches(String text, String pattern) {
+        return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1)).toList();
+    }
+}
