@@ -23,6 +23,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Says what is API and what is internal. Not optional: without it, compilers warn in the programs of users. -->
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
+    </dependency>
     <!-- Each part is there only for applications that have the library. -->
     <dependency>
       <groupId>dev.natsbroker</groupId>
@@ -254,6 +259,23 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- Where the internal types are that the documented ones use; the plugin's legacy mode names no source path. -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
+            <!-- The internal packages. -->
+            <sourceFileExcludes>
+              <sourceFileExclude>dev/natsbroker/autoconfigure/binding/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/autoconfigure/docker/compose/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/autoconfigure/testcontainers/*.java</sourceFileExclude>
+            </sourceFileExcludes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

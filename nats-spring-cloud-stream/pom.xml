@@ -31,6 +31,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Says what is API and what is internal. Not optional: without it, compilers warn in the programs of users. -->
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
+    </dependency>
     <!-- Only for applications that have it. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -116,6 +121,27 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- Where the internal types are that the documented ones use; the plugin's legacy mode names no source path. -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
+            <!-- The internal packages. -->
+            <sourceFileExcludes>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/binding/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/converter/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/headers/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/inbound/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/outbound/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/provisioning/*.java</sourceFileExclude>
+            </sourceFileExcludes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

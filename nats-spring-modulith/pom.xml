@@ -27,6 +27,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Says what is API and what is internal. Not optional: without it, compilers warn in the programs of users. -->
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.natsbroker</groupId>
       <artifactId>nats-spring</artifactId>

@@ -31,6 +31,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Says what is API and what is internal. Not optional: without it, compilers warn in the programs of users. -->
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
+    </dependency>
     <!-- Only for applications that have it. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param deliveries the delivery count; 0 if the header is missing
  * @param cause class name of the exception, or the broker's {@code max_deliver} or {@code terminated}; null if the header is missing
  * @param causeMessage the exception message; null if absent
+ * @since 0.1.0
  */
 public record DeadLetter(
         PublishedMessage message,

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assertions about dead letters: messages whose headers record why a listener could not process the original. Created by
  * {@link NatsAssertions#deadLettered}.
+ *
+ * @since 0.1.0
  */
 public final class DeadLettersAssert extends AbstractMessagesAssert<DeadLettersAssert> {
     // The header names duplicate NatsHeaders of nats-spring, which plain JUnit tests need not depend on.

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * application at the broker, and beans of the types above (except the broker itself). All contexts share one broker, unless
  * they need virtual time, a port, a configuration or a directory; each has its own account there, which is removed when the context
  * is closed.
+ * @since 0.1.0
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,6 +1,10 @@
 package dev.natsbroker.test;
 
-/** Where a test broker's JetStream stores its streams. */
+/**
+ * Where a test broker's JetStream stores its streams.
+ *
+ * @since 0.1.0
+ */
 public enum JetStreamStore {
     /** JetStream is disabled. */
     NONE,

@@ -12,6 +12,8 @@ import java.time.Duration;
  * }</pre>
  *
  * <p>Thread-safe.
+ *
+ * @since 0.1.0
  */
 public final class NatsAssertions {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

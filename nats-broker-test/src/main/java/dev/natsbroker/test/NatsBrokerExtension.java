@@ -27,6 +27,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  *
  * <p>In a static field the broker lives as long as the tests of the class, in an instance field as long as each test. It has
  * stopped, with all its threads, when the class or the test is over. Faults that a test has not released are released after it.
+ * @since 0.1.0
  */
 public final class NatsBrokerExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {

@@ -4,7 +4,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/** A fault injected by a test; closing it releases the fault. Thread-safe. */
+/**
+ * A fault injected by a test; closing it releases the fault. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class NatsFault implements AutoCloseable {
     private final String what;
     private final IntSupplier hits;

@@ -28,6 +28,8 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * <p>Each method returns once the fault has taken effect. Faults that a test does not release are released after it. Thread-safe.
+ *
+ * @since 0.1.0
  */
 public final class NatsFaults {
     private static final Duration DELAY_MAX = Duration.ofDays(1);

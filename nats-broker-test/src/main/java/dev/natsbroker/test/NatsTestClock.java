@@ -11,6 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Only the broker uses this clock. Clients run in real time, so their requests time out as usual. Thread-safe; concurrent advances are
  * serialized.
+ *
+ * @since 0.1.0
  */
 public final class NatsTestClock {
     /** Maximum number of steps per advance, regardless of how many timers are due. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers values by header name, in the order of the message; names are spelled exactly as published
  * @param data the payload; must not be modified
  * @param client the client's connection name; null if absent
+ * @since 0.1.0
  */
 public record PublishedMessage(
         String subject,

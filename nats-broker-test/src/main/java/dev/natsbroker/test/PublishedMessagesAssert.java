@@ -1,6 +1,10 @@
 package dev.natsbroker.test;
 
-/** Assertions about the messages published to matching subjects; created by {@link NatsAssertions#published}. */
+/**
+ * Assertions about the messages published to matching subjects; created by {@link NatsAssertions#published}.
+ *
+ * @since 0.1.0
+ */
 public final class PublishedMessagesAssert extends AbstractMessagesAssert<PublishedMessagesAssert> {
     PublishedMessagesAssert(PublishedLog log, String pattern) {
         super(log, PublishedLog.matching(pattern), "messages published to " + pattern);

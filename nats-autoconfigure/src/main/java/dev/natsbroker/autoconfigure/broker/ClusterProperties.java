@@ -9,7 +9,11 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
-/** Cluster that the server belongs to. Its string form omits secrets. */
+/**
+ * Cluster that the server belongs to. Its string form omits secrets.
+ *
+ * @since 0.2.0
+ */
 public record ClusterProperties(
         @Nullable String name,
         @DefaultValue("0.0.0.0") String host,

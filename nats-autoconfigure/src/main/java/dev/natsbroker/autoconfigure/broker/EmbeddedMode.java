@@ -7,7 +7,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
 
-/** Determines when an application runs an embedded broker. */
+/**
+ * Determines when an application runs an embedded broker.
+ *
+ * @since 0.2.0
+ */
 public enum EmbeddedMode {
     /** Never. */
     FALSE,

@@ -7,7 +7,11 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Connections to other clusters, which form a super-cluster. Its string form omits secrets. */
+/**
+ * Connections to other clusters, which form a super-cluster. Its string form omits secrets.
+ *
+ * @since 0.2.0
+ */
 public record GatewayProperties(
         @Nullable String name,
         @DefaultValue("0.0.0.0") String host,

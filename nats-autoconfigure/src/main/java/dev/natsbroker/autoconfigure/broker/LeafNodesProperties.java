@@ -8,7 +8,11 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Inbound and outbound leaf node connections. */
+/**
+ * Inbound and outbound leaf node connections.
+ *
+ * @since 0.2.0
+ */
 public record LeafNodesProperties(
         @DefaultValue("0.0.0.0") String host,
         @DefaultValue("0") int port,
@@ -195,6 +199,7 @@ public record LeafNodesProperties(
      * @param username User name for Basic authentication.
      * @param password Password for Basic authentication.
      * @param timeout Timeout for connecting to the proxy, and for its response. Defaults to the dial timeout.
+     * @since 0.3.0
      */
     public record Proxy(
             @Nullable String url,

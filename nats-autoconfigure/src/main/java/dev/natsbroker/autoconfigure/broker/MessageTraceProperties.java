@@ -7,6 +7,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param dest Subject for trace events.
  * @param sampling Percentage of sampled messages to trace.
+ * @since 0.2.0
  */
 public record MessageTraceProperties(
         @DefaultValue("") String dest, @DefaultValue("100") int sampling) {}

@@ -32,6 +32,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
  *
  * <p>The options come from {@link NatsBrokerProperties}, the configuration file that they name, and {@link NatsBrokerOptionsCustomizer} beans,
  * unless a {@link BrokerOptions} bean replaces all of these.
+ *
+ * @since 0.1.0
  */
 @AutoConfiguration(
         after = SslAutoConfiguration.class,

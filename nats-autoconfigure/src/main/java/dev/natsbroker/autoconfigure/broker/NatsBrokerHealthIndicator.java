@@ -20,6 +20,8 @@ import org.springframework.boot.health.contributor.Health;
 /**
  * Health indicator for a broker. Reports up while it accepts clients, out of service in lame duck mode, and down if it is not running or
  * JetStream has problems: unreadable streams, failed writes or a full disk.
+ *
+ * @since 0.1.0
  */
 public final class NatsBrokerHealthIndicator extends AbstractHealthIndicator {
     private final Supplier<@Nullable NatsBroker> broker;

@@ -16,6 +16,8 @@ import org.springframework.context.SmartLifecycle;
  * those beans. Each start creates a new broker from the same options.
  *
  * <p>Thread-safe; starts and stops are serialized by a lock.
+ *
+ * @since 0.1.0
  */
 public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean {
     /** The lifecycle phase of the broker, {@value}. Half of the negative phases precede it, and all phases that clients use follow it. */

@@ -28,7 +28,11 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.env.Environment;
 
-/** Maps properties to broker options. Immutable. */
+/**
+ * Maps properties to broker options. Immutable.
+ *
+ * @since 0.1.0
+ */
 public final class NatsBrokerOptionsMapper {
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
 

@@ -27,6 +27,7 @@ import org.springframework.util.unit.DataSize;
  * @param embeddedMode Whether to run a broker for the application's own use, on a random local port and with JetStream. Ignored if
  *     nats.servers is set, unless the value is always.
  * @param configFile Configuration file in nats.conf syntax. Its values override the properties.
+ * @since 0.1.0
  */
 @ConfigurationProperties(prefix = NatsBrokerProperties.PREFIX, ignoreUnknownFields = false)
 public record NatsBrokerProperties(

@@ -3,7 +3,11 @@ package dev.natsbroker.autoconfigure.broker;
 import dev.natsbroker.broker.NatsBroker;
 import org.springframework.context.ApplicationEvent;
 
-/** Event published when the application's broker accepts clients, on the thread that starts it. */
+/**
+ * Event published when the application's broker accepts clients, on the thread that starts it.
+ *
+ * @since 0.1.0
+ */
 public final class NatsBrokerStartedEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Conditional;
 
-/** Logs that the configured servers take precedence over the embedded broker. */
+/**
+ * Logs that the configured servers take precedence over the embedded broker.
+ *
+ * @since 0.2.0
+ */
 @AutoConfiguration
 @ConditionalOnClass(NatsConnectionFactory.class)
 @Conditional(EmbeddedMode.Overruled.class)

@@ -6,7 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Exports and imports of accounts. */
+/**
+ * Exports and imports of accounts.
+ *
+ * @since 0.2.0
+ */
 public final class SharingProperties {
     private SharingProperties() {}
 

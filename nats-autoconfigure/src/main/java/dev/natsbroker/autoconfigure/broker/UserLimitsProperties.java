@@ -9,6 +9,7 @@ import org.springframework.util.unit.DataSize;
  *
  * @param msgsPerSecond Messages that all its connections together may publish per second. No limit by default.
  * @param bytesPerSecond Headers and payload that all its connections together may publish per second. No limit by default.
+ * @since 0.3.0
  */
 public record UserLimitsProperties(
         @DefaultValue("-1") long msgsPerSecond, @Nullable DataSize bytesPerSecond) {}

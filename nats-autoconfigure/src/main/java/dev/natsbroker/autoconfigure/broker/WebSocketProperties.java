@@ -7,7 +7,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** WebSocket listener. Its string form omits secrets. */
+/**
+ * WebSocket listener. Its string form omits secrets.
+ *
+ * @since 0.2.0
+ */
 public record WebSocketProperties(
         @DefaultValue("0.0.0.0") String host,
         @DefaultValue("0") int port,

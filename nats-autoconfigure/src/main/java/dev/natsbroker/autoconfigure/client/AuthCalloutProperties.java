@@ -3,7 +3,11 @@ package dev.natsbroker.autoconfigure.client;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
-/** Settings of auth callout services. */
+/**
+ * Settings of auth callout services.
+ *
+ * @since 0.2.0
+ */
 public class AuthCalloutProperties {
     /** Seed of the account key that signs responses. Its public key is the issuer in the server's configuration. */
     private @Nullable String issuerSeed;

@@ -5,7 +5,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** A declared key-value or object store bucket. Unset options are left to the server. */
+/**
+ * A declared key-value or object store bucket. Unset options are left to the server.
+ *
+ * @since 0.1.0
+ */
 public class BucketProperties {
     /** Description of the bucket. */
     private @Nullable String description;

@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Caches on key-value buckets. */
+/**
+ * Caches on key-value buckets.
+ *
+ * @since 0.1.0
+ */
 public class CacheProperties {
     /** Whether to store caches in NATS. */
     private boolean enabled = false;

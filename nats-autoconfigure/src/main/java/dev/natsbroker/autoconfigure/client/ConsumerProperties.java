@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A declared durable consumer. Unset options are left to the server. */
+/**
+ * A declared durable consumer. Unset options are left to the server.
+ *
+ * @since 0.1.0
+ */
 public class ConsumerProperties {
     /** Subjects to deliver. All subjects of the stream by default. */
     private List<String> filterSubjects = new ArrayList<>();

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param username user name; null if none
  * @param password password of the user; null if none
  * @param token token; null if none
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record ContainerLogin(
         @Nullable String username,
         @Nullable String password,

@@ -3,7 +3,11 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the properties of a connection are invalid or contradict each other. */
+/**
+ * Thrown when the properties of a connection are invalid or contradict each other.
+ *
+ * @since 0.1.0
+ */
 public final class InvalidNatsPropertiesException extends NatsException {
     private static final long serialVersionUID = 1L;
 

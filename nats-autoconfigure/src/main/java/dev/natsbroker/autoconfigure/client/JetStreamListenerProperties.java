@@ -6,7 +6,11 @@ import dev.natsbroker.spring.topology.Provision;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Defaults of JetStream listeners. */
+/**
+ * Defaults of JetStream listeners.
+ *
+ * @since 0.1.0
+ */
 public class JetStreamListenerProperties {
     /** Acknowledgement mode. */
     private AckMode ackMode = AckMode.AUTO;

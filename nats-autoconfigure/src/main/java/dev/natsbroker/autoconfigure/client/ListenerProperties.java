@@ -4,7 +4,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** Defaults of annotated listeners. */
+/**
+ * Defaults of annotated listeners.
+ *
+ * @since 0.1.0
+ */
 public class ListenerProperties {
     /** Whether listeners start with the application. */
     private boolean autoStartup = true;

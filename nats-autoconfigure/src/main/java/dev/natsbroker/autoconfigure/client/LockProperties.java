@@ -2,7 +2,11 @@ package dev.natsbroker.autoconfigure.client;
 
 import java.time.Duration;
 
-/** Distributed locks on a key-value bucket. */
+/**
+ * Distributed locks on a key-value bucket.
+ *
+ * @since 0.1.0
+ */
 public class LockProperties {
     /** Name of the bucket for locks. */
     private String bucket = "locks";

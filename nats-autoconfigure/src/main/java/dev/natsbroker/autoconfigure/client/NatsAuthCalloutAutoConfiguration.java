@@ -9,7 +9,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** Auto-configuration for the keys of auth callout services. */
+/**
+ * Auto-configuration for the keys of auth callout services.
+ *
+ * @since 0.2.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass(CalloutIssuer.class)
 @ConditionalOnBean(NatsProperties.class)

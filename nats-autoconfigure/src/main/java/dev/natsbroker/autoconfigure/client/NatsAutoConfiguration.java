@@ -21,7 +21,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Auto-configuration for NATS connections, templates, declared streams and listeners. */
+/**
+ * Auto-configuration for NATS connections, templates, declared streams and listeners.
+ *
+ * @since 0.1.0
+ */
 @AutoConfiguration(
         after = SslAutoConfiguration.class,
         afterName = {

@@ -17,7 +17,11 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Auto-configuration for caches in NATS, which replace the caches that Spring Boot would set up. */
+/**
+ * Auto-configuration for caches in NATS, which replace the caches that Spring Boot would set up.
+ *
+ * @since 0.1.0
+ */
 @AutoConfiguration(
         after = NatsAutoConfiguration.class,
         beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")

@@ -3,7 +3,11 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.cache.NatsCacheConfiguration;
 import java.util.Map;
 
-/** Callback for configuring individual caches. Beans of this type are called in bean order. */
+/**
+ * Callback for configuring individual caches. Beans of this type are called in bean order.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface NatsCacheCustomizer {
     /**

@@ -8,6 +8,8 @@ import org.springframework.boot.ssl.SslBundle;
 /**
  * The addresses and credentials for connecting to NATS. A bean of this type replaces {@code nats.servers} and the authentication properties,
  * for the default connection or for all connections. All other settings still come from the properties.
+ *
+ * @since 0.1.0
  */
 public interface NatsConnectionDetails extends ConnectionDetails {
     /** URLs of one or more servers of the same system, e.g. {@code nats://127.0.0.1:4222}. */

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.Resource;
 import org.springframework.util.unit.DataSize;
 
-/** Options of one connection. */
+/**
+ * Options of one connection.
+ *
+ * @since 0.1.0
+ */
 public class NatsConnectionProperties {
     /** Server URLs. Defaults to nats://localhost:4222. */
     private List<String> servers = new ArrayList<>();

@@ -19,7 +19,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
-/** Auto-configuration for an auth callout service that verifies OpenID Connect access tokens. */
+/**
+ * Auto-configuration for an auth callout service that verifies OpenID Connect access tokens.
+ *
+ * @since 0.2.0
+ */
 @AutoConfiguration(after = NatsAuthCalloutAutoConfiguration.class)
 @ConditionalOnClass(CalloutIssuer.class)
 @ConditionalOnBean(NatsProperties.class)

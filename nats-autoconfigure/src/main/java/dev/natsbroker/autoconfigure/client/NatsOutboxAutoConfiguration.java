@@ -31,7 +31,11 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** Auto-configuration for the outbox and the inbox. If something is missing the start fails, since messages would not be safe. */
+/**
+ * Auto-configuration for the outbox and the inbox. If something is missing the start fails, since messages would not be safe.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass(NatsConnectionFactory.class)
 @ConditionalOnBean(NatsProperties.class)

@@ -8,7 +8,11 @@ import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
-/** Client properties. The properties of the connection named {@code default} are at the top level. */
+/**
+ * Client properties. The properties of the connection named {@code default} are at the top level.
+ *
+ * @since 0.1.0
+ */
 @ConfigurationProperties("nats")
 public class NatsProperties extends NatsConnectionProperties {
     /** Whether to enable the client auto-configuration. */
@@ -126,7 +130,11 @@ public class NatsProperties extends NatsConnectionProperties {
         return jetstream;
     }
 
-    /** CloudEvents as payloads. */
+    /**
+     * CloudEvents as payloads.
+     *
+     * @since 0.4.0
+     */
     public static class CloudEvents {
         /** Content mode in which events are sent. Both modes are read. */
         private CloudEventMode mode = CloudEventMode.BINARY;

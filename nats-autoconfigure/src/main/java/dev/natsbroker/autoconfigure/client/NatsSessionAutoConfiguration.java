@@ -18,7 +18,11 @@ import org.springframework.core.Ordered;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 
-/** Auto-configuration for web sessions in NATS, for applications that use Spring Session and have no other session store. */
+/**
+ * Auto-configuration for web sessions in NATS, for applications that use Spring Session and have no other session store.
+ *
+ * @since 0.2.0
+ */
 @AutoConfiguration(
         after = NatsAutoConfiguration.class,
         afterName = {

@@ -2,7 +2,11 @@ package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.spring.observation.ObservationSampling;
 
-/** Observation settings, below {@code nats.observation}. */
+/**
+ * Observation settings, below {@code nats.observation}.
+ *
+ * @since 0.4.0
+ */
 public class ObservationProperties {
     /** Share of the messages that are observed, from 0 to 1. Messages that continue a trace are always observed. */
     private double probability = 1;

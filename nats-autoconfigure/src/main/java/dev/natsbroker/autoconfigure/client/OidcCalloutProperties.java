@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Authentication with access tokens from an OpenID Connect provider. */
+/**
+ * Authentication with access tokens from an OpenID Connect provider.
+ *
+ * @since 0.2.0
+ */
 public class OidcCalloutProperties {
     /** URI of the token issuer. Setting it enables OpenID Connect authentication. */
     private @Nullable String issuerUri;

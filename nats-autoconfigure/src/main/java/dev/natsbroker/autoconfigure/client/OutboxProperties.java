@@ -3,7 +3,11 @@ package dev.natsbroker.autoconfigure.client;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Outbox and inbox in the application's database. */
+/**
+ * Outbox and inbox in the application's database.
+ *
+ * @since 0.4.0
+ */
 public class OutboxProperties {
     /** Whether transactions write their messages to an outbox table, and listeners can have an inbox. */
     private boolean enabled;

@@ -10,7 +10,11 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.io.Resource;
 import org.springframework.util.Assert;
 
-/** Connection details from the properties. Other sources of details override the values that they supply themselves. */
+/**
+ * Connection details from the properties. Other sources of details override the values that they supply themselves.
+ *
+ * @since 0.1.0
+ */
 public class PropertiesNatsConnectionDetails implements NatsConnectionDetails {
     private final NatsConnectionProperties properties;
     private final @Nullable SslBundles sslBundles;

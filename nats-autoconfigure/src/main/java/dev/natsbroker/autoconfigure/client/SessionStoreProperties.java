@@ -1,6 +1,10 @@
 package dev.natsbroker.autoconfigure.client;
 
-/** Web sessions on a key-value bucket. */
+/**
+ * Web sessions on a key-value bucket.
+ *
+ * @since 0.2.0
+ */
 public class SessionStoreProperties {
     /** Whether to store web sessions in NATS, unless Spring Session has another store. */
     private boolean enabled = true;

@@ -11,7 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** A declared stream. Unset options are left to the server. */
+/**
+ * A declared stream. Unset options are left to the server.
+ *
+ * @since 0.1.0
+ */
 public class StreamProperties {
     /** Subjects that the stream captures. Defaults to the stream name. */
     private List<String> subjects = new ArrayList<>();

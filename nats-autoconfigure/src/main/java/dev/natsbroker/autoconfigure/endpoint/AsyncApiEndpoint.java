@@ -11,7 +11,11 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Actuator endpoint that describes the application's messages as an AsyncAPI 3 document: {@code GET /actuator/asyncapi}. */
+/**
+ * Actuator endpoint that describes the application's messages as an AsyncAPI 3 document: {@code GET /actuator/asyncapi}.
+ *
+ * @since 0.4.0
+ */
 @Endpoint(id = "asyncapi")
 public final class AsyncApiEndpoint {
 

@@ -25,7 +25,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Auto-configuration for the {@code /actuator/asyncapi} endpoint. */
+/**
+ * Auto-configuration for the {@code /actuator/asyncapi} endpoint.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass({NatsConnections.class, ConditionalOnAvailableEndpoint.class, JsonMapper.class})
 @ConditionalOnBean({NatsConnections.class, Topology.class})

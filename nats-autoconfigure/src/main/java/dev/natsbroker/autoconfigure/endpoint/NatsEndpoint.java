@@ -26,6 +26,8 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * Actuator endpoint that describes connections and listeners, and controls listeners: {@code GET /actuator/nats}, {@code GET
  * /actuator/nats/<listener>} and {@code POST /actuator/nats/<listener>} with {@code {"action": "pause"}}, {@code resume}, {@code start} or
  * {@code stop}.
+ *
+ * @since 0.1.0
  */
 @Endpoint(id = "nats")
 public final class NatsEndpoint {

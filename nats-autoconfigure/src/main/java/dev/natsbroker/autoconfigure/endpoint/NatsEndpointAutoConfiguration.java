@@ -11,7 +11,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Auto-configuration for the {@code /actuator/nats} endpoint. */
+/**
+ * Auto-configuration for the {@code /actuator/nats} endpoint.
+ *
+ * @since 0.1.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass({NatsConnections.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(NatsConnections.class)

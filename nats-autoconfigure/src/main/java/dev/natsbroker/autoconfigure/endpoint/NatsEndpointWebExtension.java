@@ -6,7 +6,11 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/** Responds with 404 for an unknown listener. Without this extension, a write operation without a result would yield 204. */
+/**
+ * Responds with 404 for an unknown listener. Without this extension, a write operation without a result would yield 204.
+ *
+ * @since 0.1.0
+ */
 @EndpointWebExtension(endpoint = NatsEndpoint.class)
 public final class NatsEndpointWebExtension {
     private final NatsEndpoint endpoint;

@@ -17,7 +17,11 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.context.annotation.Bean;
 
-/** Auto-configuration for the health of connections and their listeners: a single indicator, or one per connection under its name. */
+/**
+ * Auto-configuration for the health of connections and their listeners: a single indicator, or one per connection under its name.
+ *
+ * @since 0.1.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass({NatsConnectionFactory.class, ConditionalOnEnabledHealthIndicator.class, HealthContributor.class})
 @ConditionalOnBean(NatsConnections.class)

@@ -22,6 +22,8 @@ import org.springframework.boot.health.contributor.Health;
  * Health indicator for one connection. Reports up while the server responds, out of service while the connection is draining, down while it is
  * not established, lost or closed, and unknown while it is not needed. Also down while a listener on the connection cannot consume.
  * Each check takes one round trip to the server.
+ *
+ * @since 0.1.0
  */
 public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);

@@ -12,7 +12,11 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Auto-configuration for the health of the outbox. */
+/**
+ * Auto-configuration for the health of the outbox.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration(after = NatsOutboxAutoConfiguration.class)
 @ConditionalOnClass({JdbcOutbox.class, JdbcTemplate.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean({JdbcOutbox.class, NatsProperties.class})

@@ -11,7 +11,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Meters of connections and listeners. */
+/**
+ * Meters of connections and listeners.
+ *
+ * @since 0.1.0
+ */
 @AutoConfiguration(
         after = NatsAutoConfiguration.class,
         afterName = {

@@ -11,7 +11,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Meters of the outbox and the inbox. */
+/**
+ * Meters of the outbox and the inbox.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration(after = NatsOutboxAutoConfiguration.class)
 @ConditionalOnClass({JdbcOutbox.class, JdbcTemplate.class, MeterRegistry.class})
 @ConditionalOnBean(JdbcOutbox.class)

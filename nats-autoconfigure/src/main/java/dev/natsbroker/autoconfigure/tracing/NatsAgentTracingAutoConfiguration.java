@@ -15,7 +15,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
-/** Leaves the spans of messages to OpenTelemetry's Java agent, if that instruments the NATS client. */
+/**
+ * Leaves the spans of messages to OpenTelemetry's Java agent, if that instruments the NATS client.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration
 @ConditionalOnClass({TracingObservationHandler.class, GlobalOpenTelemetry.class, TraceScope.class})
 @Conditional(NatsAgentTracingAutoConfiguration.OnAgent.class)

@@ -8,7 +8,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
-/** Imports the auto-configuration for NATS tests; included in {@link NatsTest}. */
+/**
+ * Imports the auto-configuration for NATS tests; included in {@link NatsTest}.
+ *
+ * @since 0.1.0
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented

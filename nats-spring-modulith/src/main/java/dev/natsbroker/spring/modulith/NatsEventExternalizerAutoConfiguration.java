@@ -13,7 +13,11 @@ import org.springframework.modulith.events.support.EventExternalizerModuleListen
 import org.springframework.modulith.events.support.OutboxEventExternalizer;
 import org.springframework.modulith.events.support.OutboxEventExternalizerFactory;
 
-/** Auto-configuration that publishes {@code @Externalized} events to streams, controlled by Spring Modulith's common externalization properties. */
+/**
+ * Auto-configuration that publishes {@code @Externalized} events to streams, controlled by Spring Modulith's common externalization properties.
+ *
+ * @since 0.2.0
+ */
 @AutoConfiguration(after = EventExternalizationAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "spring.modulith.events.externalization.enabled", matchIfMissing = true)
 public final class NatsEventExternalizerAutoConfiguration {

@@ -5,7 +5,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
 
-/** Properties of WebSocket messaging across instances. */
+/**
+ * Properties of WebSocket messaging across instances.
+ *
+ * @since 0.4.0
+ */
 @ConfigurationProperties("nats.stomp")
 public final class NatsStompProperties {
 

@@ -21,7 +21,11 @@ import org.springframework.messaging.simp.stomp.StompBrokerRelayMessageHandler;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.simp.user.UserDestinationMessageHandler;
 
-/** Auto-configuration that lets an application with Spring's simple STOMP broker reach the browsers of all its instances. */
+/**
+ * Auto-configuration that lets an application with Spring's simple STOMP broker reach the browsers of all its instances.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnBean({AbstractMessageBrokerConfiguration.class, NatsConnections.class})
 @ConditionalOnBooleanProperty(name = "nats.stomp.enabled", matchIfMissing = true)

@@ -10,7 +10,11 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Auto-configuration for the health of WebSocket messaging across instances. */
+/**
+ * Auto-configuration for the health of WebSocket messaging across instances.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration(after = NatsWebSocketAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
 @ConditionalOnBean(StompBridge.class)

@@ -12,6 +12,8 @@ import org.springframework.context.annotation.Import;
  * {@code NatsConnectionFactory} bean. Converters, validator and defaults are taken from beans ({@code NatsListenerContainerFactory},
  * {@code PayloadConverters}, {@code Validator}) if present, and created otherwise. Not needed with Spring Boot, which auto-configures all of
  * this.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Target(ElementType.TYPE)

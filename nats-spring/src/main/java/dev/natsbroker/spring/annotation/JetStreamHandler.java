@@ -25,6 +25,8 @@ import org.springframework.core.annotation.AliasFor;
  * Among equals, the narrower subject or the subclass wins. A message for which there is no method is dead-lettered.
  *
  * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
+ *
+ * @since 0.4.0
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

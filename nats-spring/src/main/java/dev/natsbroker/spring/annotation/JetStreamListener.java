@@ -32,6 +32,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions. Unset attributes use the defaults of the
  * container factory. With Spring Boot, the properties {@code nats.jetstream.listeners.<id>.*} replace the attributes.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

@@ -20,6 +20,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code @Payload(required = false)}.
  *
  * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

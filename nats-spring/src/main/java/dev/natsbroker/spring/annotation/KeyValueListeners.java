@@ -8,7 +8,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
-/** Container annotation for repeated {@link KeyValueListener} annotations. */
+/**
+ * Container annotation for repeated {@link KeyValueListener} annotations.
+ *
+ * @since 0.1.0
+ */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

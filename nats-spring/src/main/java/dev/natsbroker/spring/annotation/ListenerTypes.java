@@ -1,6 +1,13 @@
 package dev.natsbroker.spring.annotation;
 
-/** Detects bean classes that declare listeners. */
+import org.apiguardian.api.API;
+
+/**
+ * Detects bean classes that declare listeners.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class ListenerTypes {
     private ListenerTypes() {}
 

@@ -8,7 +8,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
-/** Alias for {@link Subscribe} that follows the naming of Spring's other listener annotations. */
+/**
+ * Alias for {@link Subscribe} that follows the naming of Spring's other listener annotations.
+ *
+ * @since 0.1.0
+ */
 @Documented
 @Subscribe
 @Repeatable(NatsListeners.class)

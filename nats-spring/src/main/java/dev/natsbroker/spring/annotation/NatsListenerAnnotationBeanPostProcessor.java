@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -29,7 +30,10 @@ import org.springframework.stereotype.Component;
 /**
  * Bean post-processor that detects listener annotations, using the application's {@link ListenerAnnotationHandler}s. Listeners are registered
  * after all singletons have been instantiated, so that every bean they reference can be resolved.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class NatsListenerAnnotationBeanPostProcessor
         implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, Ordered {
     /** Not registered as beans: they have no dependencies, and every bean adds to the startup time. */

@@ -1,13 +1,19 @@
 package dev.natsbroker.spring.annotation;
 
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
+import org.apiguardian.api.API;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Registers the infrastructure for annotated listeners, unless it is already registered. */
+/**
+ * Registers the infrastructure for annotated listeners, unless it is already registered.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class NatsListenerBootstrap implements ImportBeanDefinitionRegistrar {
     private static final String PREFIX = "dev.natsbroker.spring.";
 

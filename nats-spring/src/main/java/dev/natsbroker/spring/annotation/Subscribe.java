@@ -27,6 +27,8 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions. Unset attributes use the defaults of the
  * container factory.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

@@ -8,7 +8,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
-/** Container annotation for repeated {@link Subscribe} annotations; each defines a separate listener. */
+/**
+ * Container annotation for repeated {@link Subscribe} annotations; each defines a separate listener.
+ *
+ * @since 0.1.0
+ */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

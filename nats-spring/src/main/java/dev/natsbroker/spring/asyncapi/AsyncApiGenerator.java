@@ -16,6 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Generates the AsyncAPI 3 document of an application from its registered listeners and its declared streams. It asks no server.
  * Thread-safe.
+ *
+ * @since 0.4.0
  */
 public final class AsyncApiGenerator {
 

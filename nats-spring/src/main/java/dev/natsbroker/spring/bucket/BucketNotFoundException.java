@@ -3,7 +3,11 @@ package dev.natsbroker.spring.bucket;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a bucket does not exist. */
+/**
+ * Thrown when a bucket does not exist.
+ *
+ * @since 0.1.0
+ */
 public class BucketNotFoundException extends NatsException {
     private static final long serialVersionUID = 1L;
 

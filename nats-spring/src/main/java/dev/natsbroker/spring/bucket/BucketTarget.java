@@ -10,6 +10,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import java.io.IOException;
 import java.security.NoSuchAlgorithmException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param stream the stream that stores it (ADR-8: {@code KV_}, ADR-20: {@code OBJ_})
  * @param connection the connection to use
  * @param options JetStream API prefix or domain, null for the default
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record BucketTarget(
         String kind,
         String bucket,

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.bucket;
 
 import dev.natsbroker.spring.NatsException;
 
-/** Thrown when the name of a bucket, key or object is not valid in NATS. Nothing was sent to the server. */
+/**
+ * Thrown when the name of a bucket, key or object is not valid in NATS. Nothing was sent to the server.
+ *
+ * @since 0.1.0
+ */
 public class InvalidNameException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code delivery} is held during callbacks, to serialize them across generations, which use different threads. {@code beginning} is held
  * while a generation starts. Closing takes neither lock, so callbacks may close the watch.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public abstract class ResumingWatch implements AutoCloseable {
     /** Special sequence value: start with the latest value, or the full history, of every key. */
     protected static final long FROM_THE_START = -1;

@@ -9,13 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 
 /**
  * Collects the contents of a bucket through a watch. The client library's list methods silently return a partial result if the connection is
  * lost; this class fails instead. Thread-safe.
  *
  * @param <T> the client library's type of entries
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class SnapshotCollector<T> implements Watcher<T> {
     private final BlockingQueue<Optional<T>> received = new LinkedBlockingQueue<>();
 

@@ -21,6 +21,8 @@ import org.springframework.cache.support.NullValue;
  * <p>{@code get(key, Callable)} and {@code retrieve(key, Supplier)} synchronize the loading of a key within this JVM; other JVMs load
  * independently. NATS errors are thrown as {@link NatsException}, and Spring's {@code CacheErrorHandler} decides whether an unavailable cache
  * is an error or a miss. Thread-safe.
+ *
+ * @since 0.1.0
  */
 public final class NatsCache extends AbstractValueAdaptingCache {
     private static final int CREATE_ATTEMPTS = 3;

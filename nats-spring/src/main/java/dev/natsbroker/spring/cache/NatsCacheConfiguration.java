@@ -14,6 +14,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * @param valueType the value type for the payload converters (e.g. JSON); null for Java serialization, which deserializes any type, so
  *     everyone with write access to the bucket must be trusted
  * @param cacheNulls whether null values are cached
+ * @since 0.1.0
  */
 public record NatsCacheConfiguration(
         String bucket, TimeToLive timeToLive, @Nullable Type valueType, boolean cacheNulls) {

@@ -11,7 +11,11 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractCacheManager;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
-/** A cache manager backed by key-value buckets. Does not contact the server until a cache is used. */
+/**
+ * A cache manager backed by key-value buckets. Does not contact the server until a cache is used.
+ *
+ * @since 0.1.0
+ */
 public final class NatsCacheManager extends AbstractCacheManager {
     private static final Duration LOAD_WAIT = Duration.ofSeconds(30);
 

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.cache;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the time to live of a cache entry. */
+/**
+ * Computes the time to live of a cache entry.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface TimeToLive {
     /**

@@ -24,6 +24,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link CalloutIssuer}. All instances of an application share the requests.
  *
  * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
+ * @since 0.2.0
  */
 @Documented
 @Reflective

@@ -9,10 +9,16 @@ import dev.natsbroker.spring.listener.NatsListenerContainer;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
 
-/** Registers services for {@link AuthCallout}. */
+/**
+ * Registers services for {@link AuthCallout}.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class AuthCalloutAnnotationHandler implements ListenerAnnotationHandler {
     /** Creates the handler. */
     public AuthCalloutAnnotationHandler() {}

@@ -14,7 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
 
-/** Endpoint for an auth callout method. Configure it, then add it to the listener registry. */
+/**
+ * Endpoint for an auth callout method. Configure it, then add it to the listener registry.
+ *
+ * @since 0.2.0
+ */
 public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
     private static final Logger log = LoggerFactory.getLogger(AuthCalloutEndpoint.class);
 

@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.callout;
 
-/** The result of an auth callout for a client: an {@link AuthorizedUser} or a {@link Refusal}. */
+/**
+ * The result of an auth callout for a client: an {@link AuthorizedUser} or a {@link Refusal}.
+ *
+ * @since 0.2.0
+ */
 public sealed interface AuthDecision permits AuthorizedUser, AuthDecision.Refusal {
     /** Rejects the client; the reason is logged by the server and not sent to the client. */
     static Refusal refuse(String reason) {

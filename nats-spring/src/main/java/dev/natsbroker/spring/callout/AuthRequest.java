@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param userKey the public NKey that the server generated for this connection; the subject of the response
  * @param issuer the public NKey that the server configuration names as the issuer of responses
  * @param expires when the request expires and the client is no longer waiting
+ * @since 0.2.0
  */
 public record AuthRequest(
         Server server,

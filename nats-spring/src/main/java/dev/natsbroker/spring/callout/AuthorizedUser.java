@@ -18,6 +18,7 @@ import org.springframework.util.Assert;
  * @param responses the permission to reply to requests on subjects that the user cannot otherwise publish to; null for none
  * @param limits the connection limits
  * @param expires when the server closes the connection; null for never
+ * @since 0.2.0
  */
 public record AuthorizedUser(
         String account,

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The account key that signs the responses of an auth callout service; the server configuration names its public key as {@code issuer}. It may
  * also have a curve key, configured on the server as {@code xkey}, to encrypt requests and responses. Immutable. {@code toString()} reveals no
  * secrets.
+ *
+ * @since 0.2.0
  */
 public final class CalloutIssuer {
     private static final int CLAIMS_VERSION = 2;

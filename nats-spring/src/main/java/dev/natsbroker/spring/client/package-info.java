@@ -33,7 +33,9 @@
  * <p>Pulls need only the public API. {@code SinglePull} and {@code PullRequests} exist because jnats' {@code FetchConsumer} can leave its last
  * message behind, and its {@code consume} holds messages where they cannot be marked in progress.
  */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.spring.client;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -14,6 +14,8 @@ import org.springframework.util.StringUtils;
 /**
  * Resolves annotation attributes. All are strings that may contain <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions; an
  * empty string means that the attribute is not set. Error messages name the attribute.
+ *
+ * @since 0.1.0
  */
 public final class AttributeResolver {
     private final ConfigurableBeanFactory beanFactory;

@@ -10,12 +10,15 @@ import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
  * Endpoint for a listener on core NATS subjects. Unset properties use the defaults of the container factory. Configure the endpoint, then pass
  * it to {@link NatsListenerEndpointRegistry#register}.
+ *
+ * @since 0.1.0
  */
 public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     private static final String NO_QUEUE = "none";
@@ -99,6 +102,8 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
                 observationDecorator.apply(defaults.getObservation()));
     }
 
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
     @Override
     public List<ListenerOperation> describe(NatsListenerContainerFactory defaults) {
         return List.of(new ListenerOperation(

@@ -13,7 +13,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Default settings for JetStream listeners. Configure them before the first listener is created; afterwards they are only read. */
+/**
+ * Default settings for JetStream listeners. Configure them before the first listener is created; afterwards they are only read.
+ *
+ * @since 0.1.0
+ */
 public final class JetStreamListenerDefaults {
     private Consumer<ListenerSettings.Builder> settings = builder -> {};
     private Consumer<ConsumerSettings.Builder> consumer = builder -> {};

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.Assert;
@@ -34,6 +35,8 @@ import org.springframework.util.Assert;
 /**
  * Endpoint for a listener on a stream. Unset properties use the defaults of the container factory. Configure the endpoint, then pass it to
  * {@link NatsListenerEndpointRegistry#register}.
+ *
+ * @since 0.1.0
  */
 public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoint {
     private final String stream;
@@ -93,7 +96,12 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         this.batch = batch;
     }
 
-    /** Sets a bean whose methods share the consumer, instead of one method. */
+    /**
+     * Sets a bean whose methods share the consumer, instead of one method.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public void setListenerClass(ListenerClass listenerClass) {
         this.listenerClass = listenerClass;
     }
@@ -148,6 +156,8 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         return container;
     }
 
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
     @Override
     public List<ListenerOperation> describe(NatsListenerContainerFactory defaults) {
         String connection = connection(defaults).getName();

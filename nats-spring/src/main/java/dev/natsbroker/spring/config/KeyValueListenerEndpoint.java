@@ -18,11 +18,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.springframework.core.ResolvableType;
 
 /**
  * Endpoint for a listener on the changes of a key-value bucket. Unset properties use the defaults of the container factory. Configure the
  * endpoint, then pass it to {@link NatsListenerEndpointRegistry#register}.
+ *
+ * @since 0.1.0
  */
 public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
     private final String bucket;
@@ -72,6 +75,8 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
         return new KeyValueListenerContainer(getId(), connection(defaults), how, handler(defaults), timeout(defaults));
     }
 
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
     @Override
     public List<ListenerOperation> describe(NatsListenerContainerFactory defaults) {
         return List.of(new ListenerOperation(

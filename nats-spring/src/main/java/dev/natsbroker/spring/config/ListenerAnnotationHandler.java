@@ -3,6 +3,8 @@ package dev.natsbroker.spring.config;
 /**
  * Strategy that registers listeners for one annotation type. The listener bean post-processor detects beans of this type. They are
  * instantiated early, so they should look up other beans through {@link ListenerBean} rather than depend on them.
+ *
+ * @since 0.1.0
  */
 public interface ListenerAnnotationHandler {
     /** Whether the class, or one of its methods, has the annotation. Called once per class. */

@@ -16,6 +16,7 @@ import org.springframework.messaging.handler.annotation.SendTo;
  * @param name its name
  * @param targetClass the class behind the proxy
  * @param values resolves annotation attributes
+ * @since 0.1.0
  */
 public record ListenerBean(Object bean, String name, Class<?> targetClass, AttributeResolver values) {
     /**

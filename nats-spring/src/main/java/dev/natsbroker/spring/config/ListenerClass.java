@@ -7,6 +7,7 @@ import dev.natsbroker.spring.listener.method.ListenerMethodFactory;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.lang.reflect.Method;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
@@ -17,7 +18,9 @@ import org.springframework.util.Assert;
  * @param handlers its methods, at least one
  * @param typeHeader the header with a message's type; null for the CloudEvents attribute
  * @param payloadType what a payload is read as, for the methods that are chosen by its class; null if there are none
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record ListenerClass(
         Object bean,
         List<Handler> handlers,

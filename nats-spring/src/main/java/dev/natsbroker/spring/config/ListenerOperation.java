@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.method.MessageSignature;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param subjects the subjects of its messages; empty for all of a stream
  * @param signature what it reads from a message, and its result
  * @param sendTo the subjects of its results
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record ListenerOperation(
         String name,
         String connection,

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -24,6 +25,8 @@ import org.springframework.validation.Validator;
 /**
  * Creates containers for all kinds of listeners and holds the defaults for their endpoints. Configure it before the first listener is created;
  * afterwards it is only read.
+ *
+ * @since 0.1.0
  */
 public final class NatsListenerContainerFactory implements BeanFactoryAware {
     /** The bean name of the default container factory. */
@@ -72,7 +75,12 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
                 : allowed;
     }
 
-    /** Creates a listener method factory that uses this factory's converters, validator and argument resolvers. */
+    /**
+     * Creates a listener method factory that uses this factory's converters, validator and argument resolvers.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public ListenerMethodFactory createMethodFactory() {
         return new ListenerMethodFactory(converters, conversionService, validator, argumentResolvers, beanFactory);
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
@@ -27,6 +28,8 @@ import org.springframework.context.SmartLifecycle;
  * removed at any time. Their state changes are published as {@link NatsListenerEvent}s.
  *
  * <p>Thread-safe. The lock serializes registration and removal with starting and stopping; lookups do not take it.
+ *
+ * @since 0.1.0
  */
 public final class NatsListenerEndpointRegistry implements SmartLifecycle, ApplicationEventPublisherAware {
     /** Name of the bean. */
@@ -154,7 +157,12 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         return List.copyOf(containers.values());
     }
 
-    /** Describes what all listeners receive and send, in the order of their ids. */
+    /**
+     * Describes what all listeners receive and send, in the order of their ids.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public List<ListenerOperation> describe() {
         return operations.values().stream()
                 .flatMap(listener -> listener.get().stream())

@@ -4,7 +4,11 @@ import io.nats.client.api.PublishAck;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A batch of messages that a stream stores atomically (ADR-50). Messages are buffered locally until the commit. Not thread-safe. */
+/**
+ * A batch of messages that a stream stores atomically (ADR-50). Messages are buffered locally until the commit. Not thread-safe.
+ *
+ * @since 0.1.0
+ */
 public interface AtomicBatch {
     /** Adds a message. */
     AtomicBatch add(String subject, @Nullable Object payload);

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Callback for working directly with the client library's connection.
  *
  * @param <T> the result type
+ * @since 0.1.0
  */
 @FunctionalInterface
 public interface ConnectionCallback<T extends @Nullable Object> {

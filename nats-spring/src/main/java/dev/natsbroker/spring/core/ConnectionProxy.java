@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link Connection} proxy that can be injected before the connection exists. Each call is delegated to the factory's connection, waiting
  * for it if necessary; only querying the status and closing do not wait. JetStream contexts get the factory's domain or API prefix.
  * Thread-safe.
+ *
+ * @since 0.1.0
  */
 public final class ConnectionProxy implements InvocationHandler {
     private final NatsConnectionFactory factory;

@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param waitTimeout how long startup ({@link StartupMode#WAIT}) and callers wait for the connection to be established
  * @param retryDelay delay between attempts to establish the initial connection
  * @param drainTimeout how long shutdown waits for in-flight messages before it closes the connection
+ * @since 0.1.0
  */
 public record ConnectionSettings(
         StartupMode startup, Duration waitTimeout, Duration retryDelay, Duration drainTimeout) {

@@ -26,6 +26,8 @@ import org.springframework.context.SmartLifecycle;
  * created.
  *
  * <p>Publishes {@link NatsConnectionEvent} and {@link NatsSlowConsumerEvent}. Thread-safe.
+ *
+ * @since 0.1.0
  */
 public final class DefaultNatsConnectionFactory
         implements NatsConnectionFactory, SmartLifecycle, ApplicationEventPublisherAware, DisposableBean {

@@ -5,13 +5,16 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;
 import io.nats.client.PullRequestOptions;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One pull request, and the messages that answer it. Owned by one thread.
  *
  * @deprecated use {@link JetStreamOperations#fetch}
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @Deprecated(since = "0.5.0")
 public final class Fetch implements AutoCloseable {
     private final SinglePull pull;

@@ -8,6 +8,8 @@ import io.nats.client.Options;
  * It also lets asynchronous publishes pass the library's outgoing queue in packs.
  * {@link DefaultNatsConnectionFactory} uses it unless the options name another data port, which gets the same protection by extending this
  * class or {@link WithWriteTimeout}.
+ *
+ * @since 0.4.0
  */
 public class FilteringDataPort extends FilteredSocket {
 

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when JetStream rejects a request or is unavailable. */
+/**
+ * Thrown when JetStream rejects a request or is unavailable.
+ *
+ * @since 0.1.0
+ */
 public class JetStreamException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,14 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import java.io.IOException;
+import org.apiguardian.api.API;
 
-/** Translates rejected and unanswered JetStream API requests into exceptions. */
+/**
+ * Translates rejected and unanswered JetStream API requests into exceptions.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class JetStreamFailures {
     /** {@code err_code} of a stream that does not exist. */
     public static final int STREAM_NOT_FOUND = 10059;

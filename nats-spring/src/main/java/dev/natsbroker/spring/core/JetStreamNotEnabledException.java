@@ -2,7 +2,11 @@ package dev.natsbroker.spring.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when JetStream is not enabled on the server or for the connection's account ({@code err_code} 10039 and 10076). */
+/**
+ * Thrown when JetStream is not enabled on the server or for the connection's account ({@code err_code} 10039 and 10076).
+ *
+ * @since 0.1.0
+ */
 public class JetStreamNotEnabledException extends JetStreamException {
     private static final long serialVersionUID = 1L;
 

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * captures the subject, {@link NatsTimeoutException} on a timeout (the message may or may not have been stored:
  * publish again with the same message id), and {@link NatsConnectionException} when there is no connection. Asynchronous
  * methods complete their futures with these exceptions. Implementations are thread-safe.
+ *
+ * @since 0.1.0
  */
 public interface JetStreamOperations {
     /** Publishes, and waits until the server has stored the message. */

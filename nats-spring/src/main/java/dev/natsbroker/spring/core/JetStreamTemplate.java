@@ -23,7 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Template that implements {@link JetStreamOperations} on one connection. Thread-safe. */
+/**
+ * Template that implements {@link JetStreamOperations} on one connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public class JetStreamTemplate implements JetStreamOperations {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 

@@ -3,12 +3,16 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.springframework.util.StringUtils;
 
 /**
  * Limits the retries of one call while its stream has no leader. A leaderless stream is indistinguishable from a missing one, so a call uses
- * its full timeout only against a cluster, where an election may be in progress. For internal use; used by one thread at a time.
+ * its full timeout only against a cluster, where an election may be in progress. Used by one thread at a time.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class LeaderWait {
     /** ADR-22. */
     static final Duration PAUSE = Duration.ofMillis(250);

@@ -9,7 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Fluent builder for a message; see {@link NatsOperations#to}. Not thread-safe. */
+/**
+ * Fluent builder for a message; see {@link NatsOperations#to}. Not thread-safe.
+ *
+ * @since 0.1.0
+ */
 public interface MessageSpec {
     /** Sets the payload; empty by default. */
     MessageSpec payload(@Nullable Object payload);

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Connection}, so that an application can start while the server is unavailable.
  *
  * <p>Thread-safe.
+ *
+ * @since 0.1.0
  */
 public interface NatsConnectionFactory {
     /** Name of the connection among those of the application; {@code default} for the first. */

@@ -4,7 +4,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The connections of an application by their names. Immutable. */
+/**
+ * The connections of an application by their names. Immutable.
+ *
+ * @since 0.1.0
+ */
 public final class NatsConnections {
     /** Name of the default connection. */
     public static final String DEFAULT = "default";

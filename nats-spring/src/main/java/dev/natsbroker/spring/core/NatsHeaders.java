@@ -2,7 +2,11 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.support.MessageKeys;
 
-/** Header names: those sent on the wire, and those that expose message metadata to listeners. */
+/**
+ * Header names: those sent on the wire, and those that expose message metadata to listeners.
+ *
+ * @since 0.1.0
+ */
 public final class NatsHeaders {
     /** Media type of the payload, on the wire. */
     public static final String CONTENT_TYPE = "Content-Type";

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * {@link NatsConnectionException} if there is no connection in time or it was closed, {@link IllegalArgumentException} for a
  * subject or header that cannot be sent, {@code PayloadConversionException} for a value that cannot be written, and
  * {@code PayloadTooLargeException} for one that exceeds the server's maximum payload. Implementations are thread-safe.
+ *
+ * @since 0.1.0
  */
 public interface NatsOperations {
     /** Publishes a message. Returns as soon as the client library has accepted it; there is no acknowledgement. */

@@ -10,7 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Template that implements {@link NatsOperations} on one connection. Thread-safe. */
+/**
+ * Template that implements {@link NatsOperations} on one connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public class NatsTemplate implements NatsOperations {
     private static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 

@@ -3,13 +3,16 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.client.PackedHeadReader;
 import io.nats.client.Options;
 import io.nats.client.impl.Headers;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the subjects and headers of messages that arrive inside another message. Used by one thread at a time.
  *
  * @deprecated the listener containers no longer use it, and applications have no need to
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @Deprecated(since = "0.5.0")
 public final class PackedHeads {
     private final PackedHeadReader reader;

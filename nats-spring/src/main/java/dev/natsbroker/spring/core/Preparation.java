@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.core;
 
-/** Setup work that must run on a connection before the application uses it; see {@link NatsConnectionFactory#prepare()}. */
+/**
+ * Setup work that must run on a connection before the application uses it; see {@link NatsConnectionFactory#prepare()}.
+ *
+ * @since 0.2.0
+ */
 @FunctionalInterface
 public interface Preparation {
     /**

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A message fetched from a stream. The server redelivers it unless it is acknowledged within the consumer's ack wait. Thread-safe.
  *
  * @param <T> type of the payload
+ * @since 0.1.0
  */
 public final class ReceivedMessage<T> {
     private final Message message;

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param to the last sequence there; null for its last
  * @param rate messages per second; null for no limit
  * @param unverified the original subjects whose dead letters are redriven even if their consumer cannot verify them; null for none
+ * @since 0.3.0
  */
 public record Redrive(
         @Nullable String filter,

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param skipped dead letters that could not be returned
  * @param remaining dead letters that it has not reached
  * @param reason why it failed or skipped a dead letter; null if the server gave none
+ * @since 0.3.0
  */
 public record RedriveStatus(
         State state,

@@ -5,6 +5,8 @@ import dev.natsbroker.spring.NatsException;
 /**
  * Thrown when a responder replies with an error, indicated by the headers {@link NatsHeaders#SERVICE_ERROR} and
  * {@link NatsHeaders#SERVICE_ERROR_CODE} (ADR-32).
+ *
+ * @since 0.1.0
  */
 public class RemoteErrorException extends NatsException {
     private static final long serialVersionUID = 1L;

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +19,10 @@ import org.slf4j.LoggerFactory;
  * <p>A few threads suffice while they make progress: a burst of replies does not create a thread per reply. If tasks are queued and none has
  * started for {@value #STALL_MILLIS} ms, all threads are assumed to be blocked, possibly on a task in this queue, and their number is doubled.
  * Threads terminate when idle. Thread-safe.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ReplyThreads implements Executor {
     private static final Logger log = LoggerFactory.getLogger(ReplyThreads.class);
     private static final int USUAL = Math.max(4, Runtime.getRuntime().availableProcessors());

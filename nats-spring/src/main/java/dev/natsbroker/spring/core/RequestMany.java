@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param stall maximum time between two replies; null for no limit
  * @param maxReplies maximum number of replies
  * @param untilEmpty whether an empty reply ends the collection; it is not part of the result
+ * @since 0.1.0
  */
 public record RequestMany(Duration timeout, @Nullable Duration stall, int maxReplies, boolean untilEmpty) {
     /**

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param account the publisher's account
  * @param user its user name or public key; null if it has none
  * @param tags the tags of its JWT
+ * @since 0.3.0
  */
 public record Sender(String account, @Nullable String user, List<String> tags) {
     /** Copies the tags. */

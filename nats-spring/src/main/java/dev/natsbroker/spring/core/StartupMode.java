@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.core;
 
-/** How a connection is established at application startup. */
+/**
+ * How a connection is established at application startup.
+ *
+ * @since 0.1.0
+ */
 public enum StartupMode {
     /** Waits only for the first attempt, at most one second; if that fails, keeps retrying in the background until connected. */
     BACKGROUND,

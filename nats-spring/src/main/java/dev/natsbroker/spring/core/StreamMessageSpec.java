@@ -8,7 +8,11 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Fluent builder for a message to a stream; see {@link JetStreamOperations#to}. Not thread-safe. */
+/**
+ * Fluent builder for a message to a stream; see {@link JetStreamOperations#to}. Not thread-safe.
+ *
+ * @since 0.1.0
+ */
 public interface StreamMessageSpec {
     /** Sets the payload; empty by default. */
     StreamMessageSpec payload(@Nullable Object payload);

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a required stream does not exist ({@code err_code} 10059). */
+/**
+ * Thrown when a required stream does not exist ({@code err_code} 10059).
+ *
+ * @since 0.1.0
+ */
 public class StreamNotFoundException extends JetStreamException {
     private static final long serialVersionUID = 1L;
 

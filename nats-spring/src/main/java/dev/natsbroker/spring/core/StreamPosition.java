@@ -4,12 +4,16 @@ import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.StreamInfo;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where a reader without a durable consumer resumes: a stream's creation time and a sequence. A stream that is created again under the same
  * name counts from 1, so a sequence alone would skip its beginning. Thread-safe.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class StreamPosition {
     /** The next sequence of a reader that has not begun, and so starts where its deliver policy says. */
     public static final long NOT_BEGUN = 0;

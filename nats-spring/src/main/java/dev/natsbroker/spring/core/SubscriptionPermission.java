@@ -4,12 +4,16 @@ import io.nats.client.Connection;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the server has denied a subscription. It says so only to the error listener of the connection, while the subscription stays
  * active in the client library. Create it before subscribing, and keep it as long as the subscription. Thread-safe.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class SubscriptionPermission {
     private static final String DENIED = "Permissions Violation for Subscription to ";
     private static final Set<SubscriptionPermission> IN_USE =

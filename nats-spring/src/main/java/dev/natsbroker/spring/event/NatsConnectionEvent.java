@@ -9,6 +9,8 @@ import org.springframework.context.ApplicationEvent;
 /**
  * Event published when a connection is established, lost, reestablished or closed, or when its server is about to shut down. Published on a
  * client library thread; event listeners must not block.
+ *
+ * @since 0.1.0
  */
 public final class NatsConnectionEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;

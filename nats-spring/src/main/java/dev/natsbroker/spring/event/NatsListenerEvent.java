@@ -6,6 +6,8 @@ import org.springframework.context.ApplicationEvent;
 /**
  * Event published when a listener is started, paused, resumed or stopped, or cannot receive messages. Published after the change, on the
  * thread that made it. The source is the listener's container.
+ *
+ * @since 0.1.0
  */
 public final class NatsListenerEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;

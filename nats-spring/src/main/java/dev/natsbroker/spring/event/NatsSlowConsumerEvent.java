@@ -5,6 +5,8 @@ import org.springframework.context.ApplicationEvent;
 /**
  * Event published when a subscription exceeds its pending limits and the client library starts dropping messages. Published on a client
  * library thread; event listeners must not block.
+ *
+ * @since 0.1.0
  */
 public final class NatsSlowConsumerEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;

@@ -10,6 +10,8 @@ import org.springframework.context.annotation.Import;
 /**
  * Scans for {@link NatsExchange} interfaces and registers a client bean for each; to be used on a configuration class. Clients send through
  * the {@code NatsOperations} bean or, if they name a connection, through a template for that connection.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Target(ElementType.TYPE)

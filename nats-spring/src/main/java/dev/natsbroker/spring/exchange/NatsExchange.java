@@ -33,6 +33,7 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p>Arguments: {@code @DestinationVariable} for the {@code {placeholders}} of the subject, {@code @Header}, {@code @Headers}
  * (a map), and one for the payload, with or without {@code @Payload}. All attributes support <code>${…}</code>.
+ * @since 0.1.0
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -14,7 +15,12 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.util.Assert;
 
-/** Factory bean for the client of an exchange interface; uses a {@link NatsExchangeProxyFactory} bean if there is one. */
+/**
+ * Factory bean for the client of an exchange interface; uses a {@link NatsExchangeProxyFactory} bean if there is one.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class NatsExchangeFactoryBean<T> implements FactoryBean<T>, BeanFactoryAware {
     private final Class<T> type;
     private @Nullable BeanFactory beanFactory;

@@ -18,7 +18,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.Assert;
 
-/** Creates client proxies for interfaces with {@link NatsExchange} methods. Thread-safe. */
+/**
+ * Creates client proxies for interfaces with {@link NatsExchange} methods. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class NatsExchangeProxyFactory {
     private final Function<String, NatsOperations> operations;
     private final UnaryOperator<String> placeholders;

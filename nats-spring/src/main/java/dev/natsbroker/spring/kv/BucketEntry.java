@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param created when the server stored it
  * @param operation whether the key was put, deleted or purged
  * @param <T> type of the bucket's values
+ * @since 0.1.0
  */
 public record BucketEntry<T>(
         String bucket, String key, @Nullable T value, long revision, Instant created, KeyValueOperation operation) {

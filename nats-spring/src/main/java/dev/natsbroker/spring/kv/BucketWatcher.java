@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
  * Callback for the changes of a bucket. Invoked for one change at a time, in order, on a client library thread; it may block.
  *
  * @param <T> type of the bucket's values
+ * @since 0.1.0
  */
 @FunctionalInterface
 public interface BucketWatcher<T> {

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown on an attempt to create a key that already has a value. */
+/**
+ * Thrown on an attempt to create a key that already has a value.
+ *
+ * @since 0.1.0
+ */
 public class KeyExistsException extends NatsException {
     private static final long serialVersionUID = 1L;
 

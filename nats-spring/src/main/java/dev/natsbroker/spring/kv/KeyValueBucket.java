@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * history, the previous value would reappear on expiration, so only {@link #create(String, Object, Duration)} accepts a time to live there.
  *
  * @param <T> type of the values
+ * @since 0.1.0
  */
 public interface KeyValueBucket<T> {
     /** Name of the bucket. */

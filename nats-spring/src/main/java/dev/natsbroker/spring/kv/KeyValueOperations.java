@@ -6,7 +6,11 @@ import io.nats.client.api.KeyValueStatus;
 import java.util.List;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Operations for accessing and managing key-value buckets. Thread-safe; calls block until the server responds. */
+/**
+ * Operations for accessing and managing key-value buckets. Thread-safe; calls block until the server responds.
+ *
+ * @since 0.1.0
+ */
 public interface KeyValueOperations {
     /**
      * Returns a typed view of a bucket. Does not contact the server: a missing bucket is detected by the first operation.

@@ -26,7 +26,11 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
 
-/** Template that implements {@link KeyValueOperations} on one connection. Thread-safe. */
+/**
+ * Template that implements {@link KeyValueOperations} on one connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class KeyValueTemplate implements KeyValueOperations {
     private static final int BUCKET_EXISTS = 10058;
     private static final int NOT_AVAILABLE = 10008;

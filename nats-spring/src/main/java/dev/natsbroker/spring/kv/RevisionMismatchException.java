@@ -3,7 +3,11 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the key has changed since the expected revision. Nothing was written. */
+/**
+ * Thrown when the key has changed since the expected revision. Nothing was written.
+ *
+ * @since 0.1.0
+ */
 public class RevisionMismatchException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a stored value cannot be converted to the bucket's value type. */
+/**
+ * Thrown when a stored value cannot be converted to the bucket's value type.
+ *
+ * @since 0.1.0
+ */
 public class UndecodableValueException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when every attempt of a function-based update conflicted with a concurrent write. Nothing was written. */
+/**
+ * Thrown when every attempt of a function-based update conflicted with a concurrent write. Nothing was written.
+ *
+ * @since 0.1.0
+ */
 public class UpdateConflictException extends NatsException {
     private static final long serialVersionUID = 1L;
 

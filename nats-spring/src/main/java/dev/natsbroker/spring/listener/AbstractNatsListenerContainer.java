@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,11 +22,18 @@ import org.springframework.context.ApplicationEventPublisher;
 /**
  * Base class that implements the container lifecycle. One lock guards starting, stopping, pausing and resuming, so the {@code do…} methods of
  * subclasses never run concurrently. Counters and state are read without the lock.
+ *
+ * @since 0.1.0
  */
 public abstract class AbstractNatsListenerContainer implements NatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(AbstractNatsListenerContainer.class);
 
-    /** The message counters of this container. */
+    /**
+     * The message counters of this container.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     protected final ListenerCounters counters = new ListenerCounters();
 
     private final ReentrantLock lifecycle = new ReentrantLock();

@@ -4,12 +4,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
-/** Adapts asynchronous results to completion stages, including Reactor types if Reactor is on the class path. */
+/**
+ * Adapts asynchronous results to completion stages, including Reactor types if Reactor is on the class path.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class AsyncResults {
     private static final boolean REACTOR =
             ClassUtils.isPresent("reactor.core.publisher.Mono", AsyncResults.class.getClassLoader());

@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Listener container for core NATS subjects. It unsubscribes when paused or stopped: messages already received are processed, and later
  * messages go to other members of its queue group, if any.
+ *
+ * @since 0.1.0
  */
 public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(CoreListenerContainer.class);

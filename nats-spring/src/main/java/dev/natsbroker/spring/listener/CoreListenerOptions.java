@@ -22,6 +22,7 @@ import org.springframework.util.Assert;
  * @param pendingMessagesMax maximum number of pending messages in memory, 0 for no limit
  * @param pendingBytesMax maximum number of pending bytes in memory, 0 for no limit
  * @param includeExceptionMessage whether error replies reveal the message of an unexpected exception
+ * @since 0.1.0
  */
 public record CoreListenerOptions(
         List<SubjectPattern> subjects,

@@ -1,11 +1,15 @@
 package dev.natsbroker.spring.listener;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which container's handler or error handler the current thread is running, so that a container that is stopped by its own handler does
  * not wait for that handler.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class CurrentHandler {
     private static final ThreadLocal<@Nullable NatsListenerContainer> OWNER = new ThreadLocal<>();
 

@@ -2,10 +2,16 @@ package dev.natsbroker.spring.listener;
 
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes dispatchers, allowing for a closed connection having already closed its own. */
+/**
+ * Closes dispatchers, allowing for a closed connection having already closed its own.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class Dispatchers {
     private static final Logger log = LoggerFactory.getLogger(Dispatchers.class);
 

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown by a listener to send an error reply with a specific code and description (ADR-32). Any other exception results in code 500 without its message, and an
  * unreadable message in code 400.
+ *
+ * @since 0.1.0
  */
 public class ErrorReplyException extends NatsException {
     private static final long serialVersionUID = 1L;

@@ -1,8 +1,14 @@
 package dev.natsbroker.spring.listener;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.apiguardian.api.API;
 
-/** Counts the messages of one container. Thread-safe. */
+/**
+ * Counts the messages of one container. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class ListenerCounters {
     private final LongAdder received = new LongAdder();
     private final LongAdder processed = new LongAdder();

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.listener;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 
-/** Thrown when a listener fails to process a message. The cause is the method's exception or an {@link InvalidMessageException}. */
+/**
+ * Thrown when a listener fails to process a message. The cause is the method's exception or an {@link InvalidMessageException}.
+ *
+ * @since 0.1.0
+ */
 public class ListenerExecutionException extends NatsException {
     private static final long serialVersionUID = 1L;
 

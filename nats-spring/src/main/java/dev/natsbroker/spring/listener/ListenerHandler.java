@@ -2,9 +2,14 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Callback that a container invokes for each message. Must be thread-safe if the listener's concurrency is above 1. */
+/**
+ * Callback that a container invokes for each message. Must be thread-safe if the listener's concurrency is above 1.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface ListenerHandler {
     /**
@@ -25,7 +30,12 @@ public interface ListenerHandler {
         return false;
     }
 
-    /** Returns a handler that invokes the given method. */
+    /**
+     * Returns a handler that invokes the given method.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     static ListenerHandler of(ListenerMethod method) {
         boolean hasResult = method.hasResult();
         return new ListenerHandler() {

@@ -8,13 +8,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Invokes a listener's handler, and interrupts it on timeout or when the listener stops. Thread-safe.
  *
  * <p>An interrupt never outlives the invocation, so the thread can continue with the next message.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ListenerInvoker {
     private final String listenerId;
     private final ListenerHandler handler;

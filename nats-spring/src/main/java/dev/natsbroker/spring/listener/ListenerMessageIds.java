@@ -6,14 +6,17 @@ import io.nats.client.impl.NatsJetStreamMetaData;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.time.ZonedDateTime;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
 
 /**
  * The message ids of what listeners derive from a stream's message. A stream that is made again repeats its sequences, so a position also has
  * the time at which the message was stored. Unlike the stream's creation time, that comes with each delivery, and so is never outdated.
- * For internal use.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ListenerMessageIds {
     /** By this prefix a redrive recognizes the dead letter of a client. */
     private static final String DEAD_LETTER = "dead-letter.";

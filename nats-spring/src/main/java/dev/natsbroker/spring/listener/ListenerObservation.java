@@ -4,7 +4,11 @@ import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Observes message processing, e.g. for metrics and traces. Called by the threads that run the handlers. */
+/**
+ * Observes message processing, e.g. for metrics and traces. Called by the threads that run the handlers.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface ListenerObservation {
     /** A no-op observation. */

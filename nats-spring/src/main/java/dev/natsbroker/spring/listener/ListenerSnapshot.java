@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param lag messages pending for the listener, null if unknown; for a JetStream listener, those that are undelivered or unacknowledged
  * @param lagAge age of the oldest message pending for a JetStream listener; zero if there is none, null if unknown
  * @param problem why the listener cannot consume although it should; null if it can, or is paused or stopped
+ * @since 0.1.0
  */
 public record ListenerSnapshot(
         String id,

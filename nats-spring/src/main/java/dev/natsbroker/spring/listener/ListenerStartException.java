@@ -3,7 +3,11 @@ package dev.natsbroker.spring.listener;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a listener fails to start; see the cause for the reason. */
+/**
+ * Thrown when a listener fails to start; see the cause for the reason.
+ *
+ * @since 0.1.0
+ */
 public class ListenerStartException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener;
 
-/** The lifecycle state of a listener container. */
+/**
+ * The lifecycle state of a listener container.
+ *
+ * @since 0.1.0
+ */
 public enum ListenerState {
     /** Not started, or stopped. */
     STOPPED,

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.listener;
 import dev.natsbroker.spring.NatsException;
 import java.time.Duration;
 
-/** Thrown when a handler exceeded its listener's timeout and was interrupted. */
+/**
+ * Thrown when a handler exceeded its listener's timeout and was interrupted.
+ *
+ * @since 0.1.0
+ */
 public class ListenerTimeoutException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -13,7 +13,11 @@ import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Observes the processing of messages with Micrometer; continues the sender's trace. Thread-safe. */
+/**
+ * Observes the processing of messages with Micrometer; continues the sender's trace. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class MicrometerListenerObservation implements ListenerObservation {
     private static final ProcessObservationConvention DEFAULTS = new DefaultProcessObservationConvention();
 

@@ -11,6 +11,8 @@ import org.springframework.context.SmartLifecycle;
  * and begins receiving once connected.
  *
  * <p>Thread-safe.
+ *
+ * @since 0.1.0
  */
 public interface NatsListenerContainer extends SmartLifecycle {
     /** The lifecycle phase of all listeners, which start late and stop early. The phase of connections is {@code Integer.MIN_VALUE / 2 + 1000}. */

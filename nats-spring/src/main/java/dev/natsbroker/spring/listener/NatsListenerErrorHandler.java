@@ -6,6 +6,8 @@ import org.springframework.messaging.Message;
 /**
  * Error handler for messages whose handler failed, or that could not be converted to its arguments. Called on the thread that ran the handler,
  * or on the one that completed its result. Implementations are thread-safe.
+ *
+ * @since 0.1.0
  */
 @FunctionalInterface
 public interface NatsListenerErrorHandler {

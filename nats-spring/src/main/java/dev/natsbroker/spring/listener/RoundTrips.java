@@ -10,11 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apiguardian.api.API;
 
 /**
  * Serializes flushes. The client library allows only a few outstanding pings ({@code maxPingsOut}, 2 by default) and drops the connection if
  * there are more, e.g. when many listeners stop in parallel and each one flushes.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class RoundTrips {
     private static final Map<Connection, Lock> LOCKS = Collections.synchronizedMap(new WeakHashMap<>());
 

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsException;
 
-/** Thrown when a lock's lease expired, or another owner took the lock, while it was assumed to be held. Other processes may have run concurrently. */
+/**
+ * Thrown when a lock's lease expired, or another owner took the lock, while it was assumed to be held. Other processes may have run concurrently.
+ *
+ * @since 0.1.0
+ */
 public class LockLostException extends NatsException {
     private static final long serialVersionUID = 1L;
 

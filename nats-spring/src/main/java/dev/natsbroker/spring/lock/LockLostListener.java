@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.lock;
 
-/** Listener that is notified once for each lock lost while held. Called on a registry thread; it may block. */
+/**
+ * Listener that is notified once for each lock lost while held. Called on a registry thread; it may block.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface LockLostListener {
     /** Called when the lock is lost; the work that it protects must stop. */

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     store.write(invoice, held.fencingToken());
  * }
  * }</pre>
+ *
+ * @since 0.1.0
  */
 public final class NatsLock implements Lock {
     private final NatsLockRegistry registry;

@@ -39,6 +39,8 @@ import org.springframework.util.Assert;
  * restarts its tokens. Locks are not fair.
  *
  * <p>Within a JVM, locks are reentrant. Thread-safe. Closing the registry stops renewals, so held locks expire with their lease.
+ *
+ * @since 0.1.0
  */
 public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
     /** Name of the default bucket. */

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.object;
 
 import java.io.IOException;
 
-/** Thrown when the content read differs from the stored object: chunks are missing or the digest does not match. */
+/**
+ * Thrown when the content read differs from the stored object: chunks are missing or the digest does not match.
+ *
+ * @since 0.1.0
+ */
 public class DamagedObjectException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -15,6 +15,8 @@ import org.springframework.core.io.WritableResource;
 /**
  * An object store bucket: named objects of any size, stored in chunks. Thread-safe; calls block until the server responds and throw a
  * {@link NatsException} that names the store and object.
+ *
+ * @since 0.1.0
  */
 public interface ObjectBucket {
     /** Name of the store. */

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.object;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the name for a renamed object or a link is already in use. */
+/**
+ * Thrown when the name for a renamed object or a link is already in use.
+ *
+ * @since 0.1.0
+ */
 public class ObjectExistsException extends NatsException {
     private static final long serialVersionUID = 1L;
 

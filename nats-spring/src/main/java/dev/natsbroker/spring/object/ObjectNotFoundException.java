@@ -2,7 +2,11 @@ package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
 
-/** Thrown when an object does not exist or was deleted. */
+/**
+ * Thrown when an object does not exist or was deleted.
+ *
+ * @since 0.1.0
+ */
 public class ObjectNotFoundException extends NatsException {
     private static final long serialVersionUID = 1L;
 

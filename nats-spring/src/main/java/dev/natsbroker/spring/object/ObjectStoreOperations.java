@@ -5,7 +5,11 @@ import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.ObjectStoreStatus;
 import java.util.List;
 
-/** Operations for accessing and managing object stores. Thread-safe; calls block until the server responds. */
+/**
+ * Operations for accessing and managing object stores. Thread-safe; calls block until the server responds.
+ *
+ * @since 0.1.0
+ */
 public interface ObjectStoreOperations {
     /**
      * Returns the object store with the given name. Does not contact the server: a missing store is detected by the first operation.

@@ -14,6 +14,8 @@ import org.springframework.core.io.ResourceLoader;
  * Resolves {@code nats-object://bucket/name} wherever Spring resolves resources. Declared as a bean (by a static method), it registers itself
  * with the context before other beans are created, so that it also works in {@code @Value}. The template is obtained for the first such
  * resource; no connection is made until the resource is used.
+ *
+ * @since 0.1.0
  */
 public final class ObjectStoreProtocolResolver
         implements ProtocolResolver, ResourceLoaderAware, BeanFactoryPostProcessor {

@@ -18,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Template that implements {@link ObjectStoreOperations} on one connection. Thread-safe. */
+/**
+ * Template that implements {@link ObjectStoreOperations} on one connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class ObjectStoreTemplate implements ObjectStoreOperations {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9_-]+");
     private static final String KIND = "object store";

@@ -4,7 +4,11 @@ import dev.natsbroker.spring.observation.NatsObservation.HighCardinalityKey;
 import dev.natsbroker.spring.observation.NatsObservation.LowCardinalityKey;
 import io.micrometer.common.KeyValues;
 
-/** Observation names and key values for processed messages, as documented in {@link NatsObservation}. */
+/**
+ * Observation names and key values for processed messages, as documented in {@link NatsObservation}.
+ *
+ * @since 0.1.0
+ */
 public class DefaultProcessObservationConvention implements ProcessObservationConvention {
     @Override
     public String getName() {

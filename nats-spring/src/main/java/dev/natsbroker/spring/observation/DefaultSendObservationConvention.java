@@ -5,7 +5,11 @@ import dev.natsbroker.spring.observation.NatsObservation.LowCardinalityKey;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
-/** Observation names and key values for sent messages, as documented in {@link NatsObservation}. */
+/**
+ * Observation names and key values for sent messages, as documented in {@link NatsObservation}.
+ *
+ * @since 0.1.0
+ */
 public class DefaultSendObservationConvention implements SendObservationConvention {
     @Override
     public String getContextualName(SendContext context) {

@@ -5,7 +5,11 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationConvention;
 import io.micrometer.observation.docs.ObservationDocumentation;
 
-/** The observations of this library. Names of keys follow OpenTelemetry's conventions for messaging systems. */
+/**
+ * The observations of this library. Names of keys follow OpenTelemetry's conventions for messaging systems.
+ *
+ * @since 0.1.0
+ */
 public enum NatsObservation implements ObservationDocumentation {
     /** A message is published, to core NATS or to a stream. */
     PUBLISH("nats.publish", "publish", DefaultSendObservationConvention.class),

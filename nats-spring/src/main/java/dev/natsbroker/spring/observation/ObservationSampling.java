@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * because it decides inside the observation. A message that continues a trace is always selected.
  *
  * @param probability the share of the other messages that is selected, from 0 to 1
+ * @since 0.4.0
  */
 public record ObservationSampling(double probability) {
     /** Selects every message. */

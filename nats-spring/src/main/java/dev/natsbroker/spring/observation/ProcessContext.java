@@ -8,6 +8,8 @@ import io.nats.client.impl.Headers;
 /**
  * Observation context for a message that a listener processes, or for the first message of a batch. The trace context is extracted from the
  * headers.
+ *
+ * @since 0.1.0
  */
 public final class ProcessContext extends ReceiverContext<Message> {
     private final String connection;

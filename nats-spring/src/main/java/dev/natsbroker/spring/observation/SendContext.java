@@ -4,7 +4,11 @@ import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.SenderContext;
 import io.nats.client.impl.Headers;
 
-/** Observation context for a message being sent. The trace context is injected into the headers. */
+/**
+ * Observation context for a message being sent. The trace context is injected into the headers.
+ *
+ * @since 0.1.0
+ */
 public final class SendContext extends SenderContext<Headers> {
     private final NatsObservation observation;
     private final String connection;

@@ -6,7 +6,11 @@ import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.impl.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the observations for messages sent on one connection. Thread-safe. */
+/**
+ * Creates the observations for messages sent on one connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class SendObservations {
     /** A no-op instance. */
     public static final SendObservations NONE = new SendObservations(ObservationRegistry.NOOP, null, "");

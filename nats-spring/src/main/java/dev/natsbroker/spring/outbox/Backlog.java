@@ -5,5 +5,6 @@ package dev.natsbroker.spring.outbox;
  *
  * @param waiting rows that are not parked, including those behind a parked one
  * @param parked rows that a server has rejected
+ * @since 0.4.0
  */
 public record Backlog(Rows waiting, Rows parked) {}

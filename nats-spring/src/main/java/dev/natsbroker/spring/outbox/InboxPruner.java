@@ -10,7 +10,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
-/** Deletes the old rows of an inbox at the start and then each minute, on a thread of its own. Started and stopped by one thread at a time. */
+/**
+ * Deletes the old rows of an inbox at the start and then each minute, on a thread of its own. Started and stopped by one thread at a time.
+ *
+ * @since 0.4.0
+ */
 public final class InboxPruner implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(InboxPruner.class);
     private static final Duration INTERVAL = Duration.ofMinutes(1);

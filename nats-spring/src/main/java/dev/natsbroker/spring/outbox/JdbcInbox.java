@@ -14,7 +14,11 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 
-/** Records handled messages in the table {@code nats_inbox}, and writes results to the outbox in the same database. Thread-safe. */
+/**
+ * Records handled messages in the table {@code nats_inbox}, and writes results to the outbox in the same database. Thread-safe.
+ *
+ * @since 0.4.0
+ */
 public final class JdbcInbox implements Inbox {
     private static final TransactionDefinition NEW_TRANSACTION =
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);

@@ -21,6 +21,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  *
  * <p>The messages of one key are published in the order in which they were added, if one transaction added them, or if the earlier one had
  * committed when the later one was added. Otherwise either may come first.
+ *
+ * @since 0.4.0
  */
 public final class JdbcOutbox implements Outbox {
     private final OutboxDatabase database;

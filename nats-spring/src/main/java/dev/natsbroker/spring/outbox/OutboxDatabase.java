@@ -21,7 +21,11 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The database that has the tables of outbox and inbox: PostgreSQL, MySQL, MariaDB or H2. Thread-safe. */
+/**
+ * The database that has the tables of outbox and inbox: PostgreSQL, MySQL, MariaDB or H2. Thread-safe.
+ *
+ * @since 0.4.0
+ */
 public final class OutboxDatabase {
     private static final List<String> TABLES = List.of("nats_outbox", "nats_outbox_lease", "nats_inbox");
 

@@ -11,6 +11,8 @@ import org.springframework.context.SmartLifecycle;
  * Publishes the rows of a {@link JdbcOutbox} to JetStream and deletes them, on a thread of its own. Every instance of an application runs one.
  * A commit wakes that of its instance, which takes a lease in the database and publishes the rows of all instances until none is due. If the
  * lease is taken, its holder publishes them. Started and stopped by one thread at a time.
+ *
+ * @since 0.4.0
  */
 public final class OutboxRelay implements SmartLifecycle {
     /** The lifecycle phase: after the connections and the declared streams, and before all that may publish. */

@@ -7,5 +7,6 @@ package dev.natsbroker.spring.outbox;
  * @param key the first 255 characters of its ordering key
  * @param subject its subject
  * @param reason why it was rejected
+ * @since 0.4.0
  */
 public record ParkedMessage(long id, String key, String subject, String reason) {}

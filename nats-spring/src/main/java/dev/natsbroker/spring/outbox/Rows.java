@@ -7,6 +7,7 @@ import java.time.Duration;
  *
  * @param count their number
  * @param oldest time since the oldest was written, by the database's clock; zero if there is none
+ * @since 0.4.0
  */
 public record Rows(long count, Duration oldest) {
     static Rows of(long count, long oldestMillis) {

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.outbox;
 import io.nats.client.impl.Headers;
 import java.util.function.Supplier;
 
-/** Makes a row's trace the current one while the relay sends it. An agent that instruments the NATS client would otherwise begin a new trace. */
+/**
+ * Makes a row's trace the current one while the relay sends it. An agent that instruments the NATS client would otherwise begin a new trace.
+ *
+ * @since 0.4.0
+ */
 public interface TraceScope {
     /** For a client that sends headers as they are. */
     TraceScope NONE = new TraceScope() {

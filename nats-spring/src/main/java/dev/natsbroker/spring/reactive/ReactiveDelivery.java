@@ -16,6 +16,7 @@ import reactor.core.scheduler.Schedulers;
  * A message from a consumer that must be acknowledged. An acknowledgement is sent only when its {@code Mono} is subscribed to.
  *
  * @param <T> type of the value
+ * @since 0.1.0
  */
 public final class ReactiveDelivery<T> {
     private final Message message;

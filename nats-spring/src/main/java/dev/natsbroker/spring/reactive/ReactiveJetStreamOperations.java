@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Reactive JetStream operations. Nothing happens until the returned publisher is subscribed to. Thread-safe. */
+/**
+ * Reactive JetStream operations. Nothing happens until the returned publisher is subscribed to. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public interface ReactiveJetStreamOperations {
     /**
      * Publishes a message; completes when a stream has stored it. A stream stores the messages that succeed in the order of the

@@ -14,7 +14,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
-/** {@link ReactiveJetStreamOperations} on a connection. Thread-safe. */
+/**
+ * {@link ReactiveJetStreamOperations} on a connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperations {
     private final JetStreamOperations jetStream;
     private final NatsConnectionFactory connections;

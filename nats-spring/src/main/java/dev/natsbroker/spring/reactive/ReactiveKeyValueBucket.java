@@ -15,6 +15,7 @@ import reactor.core.publisher.Mono;
  * until the returned publisher is subscribed to.
  *
  * @param <T> type of the values
+ * @since 0.1.0
  */
 public interface ReactiveKeyValueBucket<T> {
     /** The key's value; empty if it has none. */

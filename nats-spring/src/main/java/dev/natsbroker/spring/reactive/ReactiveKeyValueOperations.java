@@ -2,7 +2,11 @@ package dev.natsbroker.spring.reactive;
 
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Reactive access to key-value buckets. Thread-safe. */
+/**
+ * Reactive access to key-value buckets. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public interface ReactiveKeyValueOperations {
     /** Returns a typed view of a bucket. */
     <T> ReactiveKeyValueBucket<T> bucket(String name, Class<T> type);

@@ -5,7 +5,11 @@ import dev.natsbroker.spring.kv.KeyValueOperations;
 import java.util.concurrent.Executor;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** {@link ReactiveKeyValueOperations} implemented on top of the blocking operations. Thread-safe. */
+/**
+ * {@link ReactiveKeyValueOperations} implemented on top of the blocking operations. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class ReactiveKeyValueTemplate implements ReactiveKeyValueOperations {
     /** Default number of entries buffered per watch. */
     public static final int DEFAULT_BUFFER = 1_024;

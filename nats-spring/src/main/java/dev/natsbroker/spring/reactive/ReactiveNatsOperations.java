@@ -9,6 +9,8 @@ import reactor.core.publisher.Mono;
 /**
  * Reactive core NATS operations. Nothing happens until the returned publisher is subscribed to. Errors are those of {@code NatsOperations}.
  * Thread-safe.
+ *
+ * @since 0.1.0
  */
 public interface ReactiveNatsOperations {
     /** Publishes a message; completes when the client library has accepted it. There is no acknowledgement. */

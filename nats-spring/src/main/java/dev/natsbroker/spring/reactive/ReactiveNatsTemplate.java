@@ -12,7 +12,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** {@link ReactiveNatsOperations} on a connection. Thread-safe. */
+/**
+ * {@link ReactiveNatsOperations} on a connection. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
     /** Default number of messages buffered per subscription. */
     public static final int DEFAULT_BUFFER = 1_024;

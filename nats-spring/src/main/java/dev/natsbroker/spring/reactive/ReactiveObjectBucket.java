@@ -13,6 +13,8 @@ import reactor.core.publisher.Mono;
 /**
  * An {@link ObjectBucket} with reactive types: null results become empty publishers, and exceptions become error signals. Nothing happens
  * until the returned publisher is subscribed to.
+ *
+ * @since 0.1.0
  */
 public interface ReactiveObjectBucket {
     /** Stores the content of a resource, replacing any object of that name. */

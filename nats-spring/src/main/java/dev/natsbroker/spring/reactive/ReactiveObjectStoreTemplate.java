@@ -4,7 +4,11 @@ import dev.natsbroker.spring.core.ReplyThreads;
 import dev.natsbroker.spring.object.ObjectStoreOperations;
 import java.util.concurrent.Executor;
 
-/** {@link ReactiveObjectStoreOperations} implemented on top of the blocking operations. Thread-safe. */
+/**
+ * {@link ReactiveObjectStoreOperations} implemented on top of the blocking operations. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 public final class ReactiveObjectStoreTemplate implements ReactiveObjectStoreOperations {
     /** Default number of changes buffered per watch. */
     public static final int DEFAULT_BUFFER = 1_024;

@@ -4,6 +4,7 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
@@ -11,7 +12,10 @@ import reactor.util.context.ContextView;
 /**
  * Propagates observations between reactive code and messages. Reactor does not do so by default, so the sender must look up the observation in
  * the subscriber's context, as Spring's {@code WebClient} does.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ReactorObservations {
     private ReactorObservations() {}
 

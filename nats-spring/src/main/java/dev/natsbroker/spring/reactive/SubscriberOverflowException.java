@@ -2,7 +2,11 @@ package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
 
-/** Signals that a subscriber could not keep up and its buffer overflowed. The subscription is terminated. */
+/**
+ * Signals that a subscriber could not keep up and its buffer overflowed. The subscription is terminated.
+ *
+ * @since 0.1.0
+ */
 public class SubscriberOverflowException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -9,6 +9,7 @@ import java.util.Map;
  * @param subject the subject as subscribed, wildcards for placeholders
  * @param queueGroup its queue group, empty for none
  * @param metadata arbitrary metadata
+ * @since 0.1.0
  */
 public record EndpointDescription(String name, String subject, String queueGroup, Map<String, String> metadata) {
     /** Validates the name according to ADR-32. */

@@ -14,6 +14,8 @@ import org.springframework.core.annotation.AliasFor;
  * failure sends an error reply, and null an empty one.
  *
  * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)

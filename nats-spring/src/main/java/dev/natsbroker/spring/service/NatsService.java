@@ -14,6 +14,8 @@ import org.springframework.stereotype.Component;
  * service share the requests.
  *
  * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
+ *
+ * @since 0.1.0
  */
 @Documented
 @Component

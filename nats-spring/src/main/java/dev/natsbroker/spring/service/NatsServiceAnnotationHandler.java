@@ -13,10 +13,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.Assert;
 
-/** Registers services for {@link NatsService}. */
+/**
+ * Registers services for {@link NatsService}.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class NatsServiceAnnotationHandler implements ListenerAnnotationHandler {
     private static final String DEFAULT_QUEUE = "q";
     private static final String NO_QUEUE = "none";

@@ -9,10 +9,15 @@ import dev.natsbroker.spring.listener.NatsListenerContainer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
-/** Listener endpoint for a whole service. Add the service's endpoints, then add it to the listener registry. */
+/**
+ * Listener endpoint for a whole service. Add the service's endpoints, then add it to the listener registry.
+ *
+ * @since 0.1.0
+ */
 public final class NatsServiceEndpoint implements NatsListenerEndpoint {
     private static final Pattern LITERAL_SUBJECT = Pattern.compile("[^.*>{}\\s]+(\\.[^.*>{}\\s]+)*");
 
@@ -82,6 +87,8 @@ public final class NatsServiceEndpoint implements NatsListenerEndpoint {
                 members);
     }
 
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
     @Override
     public List<ListenerOperation> describe(NatsListenerContainerFactory defaults) {
         List<ListenerOperation> operations = new ArrayList<>();

@@ -11,6 +11,7 @@ import org.springframework.util.Assert;
  * @param version a semantic version
  * @param description a human-readable description, may be empty
  * @param metadata arbitrary metadata
+ * @since 0.1.0
  */
 public record ServiceDescription(String name, String version, String description, Map<String, String> metadata) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");

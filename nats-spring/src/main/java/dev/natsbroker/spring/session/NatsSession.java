@@ -12,6 +12,8 @@ import org.springframework.session.Session;
 /**
  * A session that tracks the changes of one request, so that concurrent requests do not overwrite each other's changes. An attribute that is
  * mutated in place must be set again. Not thread-safe: each request has its own instance.
+ *
+ * @since 0.2.0
  */
 public final class NatsSession implements Session {
     private final MapSession content;

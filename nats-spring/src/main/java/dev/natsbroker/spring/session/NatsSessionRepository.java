@@ -23,6 +23,8 @@ import org.springframework.util.ClassUtils;
 /**
  * A session repository backed by a key-value bucket that all instances of an application share. An entry expires after its session's maximum
  * inactive interval. Attributes use Java serialization, so everyone with write access to the bucket must be trusted. Thread-safe.
+ *
+ * @since 0.2.0
  */
 public final class NatsSessionRepository implements SessionRepository<NatsSession> {
     /** Name of the default bucket. */

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.session;
 
 import dev.natsbroker.spring.NatsException;
 
-/** Thrown when a session attribute cannot be stored. */
+/**
+ * Thrown when a session attribute cannot be stored.
+ *
+ * @since 0.2.0
+ */
 public class SessionAttributeException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -1,13 +1,17 @@
 package dev.natsbroker.spring.support;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 
 /**
  * The headers that control routing, function selection and target types in Spring Messaging, Integration, Cloud Function and Cloud Stream.
  * They are never mapped from a received message, because its sender would gain that control.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ControlHeaders {
     /** Prefix of the headers that describe a received message, such as its subject. */
     private static final String OWN_PREFIX = "nats_";

@@ -5,17 +5,20 @@ import io.nats.client.impl.Headers;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@linkplain PublishInstructions#staysBehind instructions} of a received message out of the messages that copy its headers. They are
  * marked where an application gets them, and left out where it publishes. The same header counts if the application sets it itself. Thread-safe.
- * For internal use.
  *
  * <p>Design note: the mark goes with the headers, not with the thread, because they may be copied anywhere and at any later time. In a map it is
  * a second, local header with the same value. The client library's {@link Headers} have no place for one, but their copies share the list of
  * each header's values, while {@code put} makes a new list. So those lists are remembered for as long as they are in use.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class CopiedHeaders {
     private static final String LOCAL_PREFIX = "nats_";
     private static final String MARK_PREFIX = LOCAL_PREFIX + "received_";

@@ -5,12 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The key of a message on the wire. A header value is ASCII, and loses the blanks around it, so a key is percent-encoded UTF-8. Different keys
- * have different encodings, also the empty key and those with unpaired surrogates. For internal use.
+ * have different encodings, also the empty key and those with unpaired surrogates.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class MessageKeys {
     /** The header with the encoded key. */
     public static final String WIRE_HEADER = "Nats-Msg-Key";

@@ -10,6 +10,7 @@ import io.nats.client.support.NatsJetStreamConstants;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
@@ -23,7 +24,9 @@ import org.springframework.messaging.MessageHeaders;
  *
  * @param body the payload; not copied
  * @param headers the headers, null for none
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @SuppressWarnings("ArrayRecordComponent") // only carries the array, never compared
 public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     private static final String CONTENT_TYPE = "Content-Type";

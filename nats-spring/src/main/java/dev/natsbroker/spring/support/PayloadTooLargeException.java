@@ -2,7 +2,11 @@ package dev.natsbroker.spring.support;
 
 import dev.natsbroker.spring.NatsException;
 
-/** Thrown when a message exceeds the server's {@code max_payload}. Nothing was sent. */
+/**
+ * Thrown when a message exceeds the server's {@code max_payload}. Nothing was sent.
+ *
+ * @since 0.1.0
+ */
 public class PayloadTooLargeException extends NatsException {
     private static final long serialVersionUID = 1L;
 

@@ -2,9 +2,15 @@ package dev.natsbroker.spring.support;
 
 import io.nats.client.impl.Headers;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Headers that instruct the server how to treat a message. They apply only to that message, not to messages derived from it. */
+/**
+ * Headers that instruct the server how to treat a message. They apply only to that message, not to messages derived from it.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class PublishInstructions {
     /** In both lists, a name that ends with {@code *} is a prefix. */
     private static final List<String> OF_PUBLISHERS = List.of(

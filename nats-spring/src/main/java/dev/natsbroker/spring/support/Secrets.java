@@ -2,9 +2,15 @@ package dev.natsbroker.spring.support;
 
 import java.io.IOException;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps URL credentials ({@code nats://user:password@host}) out of logs, events, health and exceptions. */
+/**
+ * Keeps URL credentials ({@code nats://user:password@host}) out of logs, events, health and exceptions.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class Secrets {
     /** Matches up to the last @ of a URL, since a password may contain one. A list may have several URLs without whitespace between them. */
     private static final Pattern USER = Pattern.compile("(?<=://)(?:(?!://)\\S)*@");

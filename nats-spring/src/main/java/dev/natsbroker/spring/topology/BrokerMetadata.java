@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metadata keys of streams and consumers that configure what nats-server does not have. It stores them without effect, so only
  * {@link #inForce} tells whether one applies.
+ *
+ * @since 0.3.0
  */
 public enum BrokerMetadata {
     /** The subject of dead letters, on a consumer or as the default on its stream. */

@@ -7,6 +7,7 @@ import io.nats.client.api.ConsumerConfiguration;
  *
  * @param stream its stream
  * @param configuration its configuration, with a durable name
+ * @since 0.1.0
  */
 public record ConsumerDeclaration(String stream, ConsumerConfiguration configuration) {
     /**

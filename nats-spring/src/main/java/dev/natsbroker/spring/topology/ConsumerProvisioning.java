@@ -10,13 +10,16 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.client.support.JsonParseException;
 import java.io.IOException;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Provisions consumers.
  *
  * @param <D> the type that describes the desired consumer
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerInfo> {
     /** Creates a provisioner that uses the given connection. */
     protected ConsumerProvisioning(

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Support for streams without an explicit replica count. They are created with 3 replicas in a JetStream cluster that can place them, and with
  * 1 otherwise; an existing stream keeps its replica count.
+ *
+ * @since 0.3.0
  */
 public final class DefaultReplicas {
     /**

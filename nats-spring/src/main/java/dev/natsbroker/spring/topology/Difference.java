@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
  * @param field the server's name for the field
  * @param existing the value on the server
  * @param wanted the desired value
+ * @since 0.1.0
  */
 public record Difference(String field, String existing, String wanted) implements Serializable {
     static String describe(List<Difference> differences) {

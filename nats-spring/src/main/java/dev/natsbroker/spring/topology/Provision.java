@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.topology;
 
-/** The provisioning mode for a stream or consumer. */
+/**
+ * The provisioning mode for a stream or consumer.
+ *
+ * @since 0.1.0
+ */
 public enum Provision {
     /** No provisioning: existing resources are used as they are. */
     NONE,

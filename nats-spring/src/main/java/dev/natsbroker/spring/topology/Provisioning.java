@@ -11,6 +11,7 @@ import io.nats.client.JetStreamOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,9 @@ import org.springframework.util.StringUtils;
  *
  * @param <D> the type that describes the desired resource
  * @param <I> the type of the server's info about the resource
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public abstract class Provisioning<D, I> {
     private static final Logger log = LoggerFactory.getLogger(Provisioning.class);
 

@@ -11,9 +11,15 @@ import io.nats.client.support.JsonParseException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Provisions declared streams, including those with {@link DefaultReplicas}. */
+/**
+ * Provisions declared streams, including those with {@link DefaultReplicas}.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class StreamProvisioning extends Provisioning<StreamConfiguration, StreamInfo> {
     private static final int NAME_IN_USE = 10058;
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param streams the streams, including those that back buckets, by name
  * @param consumers consumers
+ * @since 0.1.0
  */
 public record Topology(Map<String, StreamConfiguration> streams, List<ConsumerDeclaration> consumers) {
     /** Copies both collections. */

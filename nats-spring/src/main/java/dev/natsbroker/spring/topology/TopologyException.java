@@ -4,7 +4,11 @@ import dev.natsbroker.spring.core.JetStreamException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a stream or consumer is missing, does not match its declaration or listener, or was rejected by the server. */
+/**
+ * Thrown when a stream or consumer is missing, does not match its declaration or listener, or was rejected by the server.
+ *
+ * @since 0.1.0
+ */
 public class TopologyException extends JetStreamException {
     private static final long serialVersionUID = 1L;
 

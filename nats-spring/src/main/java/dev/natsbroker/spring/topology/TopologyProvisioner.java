@@ -27,6 +27,8 @@ import org.springframework.context.SmartLifecycle;
  * <p>Startup waits for provisioning up to the given time, and fails if the server rejects a declaration. Requests are retried while the server
  * is unavailable or unresponsive, or JetStream is temporarily unavailable, e.g. while a cluster starts or elects a leader. After the timeout,
  * startup continues, and provisioning is retried periodically in the background until it succeeds; failures are logged.
+ *
+ * @since 0.1.0
  */
 public final class TopologyProvisioner implements SmartLifecycle {
     /** The lifecycle phase: after the connections, before the listeners. */

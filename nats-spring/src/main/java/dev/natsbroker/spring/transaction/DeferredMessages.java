@@ -9,10 +9,16 @@ import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
-/** Creates messages that are sent later, when nobody can correct them, and perhaps more than once. For internal use. */
+/**
+ * Creates messages that are sent later, when nobody can correct them, and perhaps more than once.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class DeferredMessages {
     private static final Pattern TOKEN = Pattern.compile("(?![*>]\\z)[^ \\p{Cntrl}]+");
 

@@ -5,6 +5,8 @@ import io.nats.client.Message;
 /**
  * Remembers which messages a listener has handled, in the same transaction as the listener's own changes, so that each message takes effect
  * once. Thread-safe.
+ *
+ * @since 0.4.0
  */
 public interface Inbox {
     /**

@@ -8,8 +8,14 @@ import io.nats.client.Message;
 import io.nats.client.Options;
 import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
+import org.apiguardian.api.API;
 
-/** Checks sizes against the limits of the server that was last connected, or else against a server's defaults. For internal use; thread-safe. */
+/**
+ * Checks sizes against the limits of the server that was last connected, or else against a server's defaults. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class MessageLimits {
     private static final long DEFAULT_MAX_PAYLOAD = 1024 * 1024;
     private static final int MAX_STORED_HEADERS = 65_535;

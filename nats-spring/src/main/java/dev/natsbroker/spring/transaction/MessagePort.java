@@ -2,7 +2,11 @@ package dev.natsbroker.spring.transaction;
 
 import io.nats.client.Message;
 
-/** Sends messages after the commit, e.g. with {@code connection::publish}, or with a JetStream publish that waits until the message is stored. */
+/**
+ * Sends messages after the commit, e.g. with {@code connection::publish}, or with a JetStream publish that waits until the message is stored.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface MessagePort {
     /**

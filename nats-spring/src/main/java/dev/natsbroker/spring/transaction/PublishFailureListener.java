@@ -3,7 +3,11 @@ package dev.natsbroker.spring.transaction;
 import io.nats.client.Message;
 import java.util.List;
 
-/** Listener for messages that could not be published after their transaction committed. */
+/**
+ * Listener for messages that could not be published after their transaction committed.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface PublishFailureListener {
     /**

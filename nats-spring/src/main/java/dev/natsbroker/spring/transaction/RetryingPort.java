@@ -13,9 +13,15 @@ import io.nats.client.Message;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.springframework.util.StringUtils;
 
-/** Sends through a template, and again after a failure that may pass. The message's id keeps a stream from storing it twice. Thread-safe. */
+/**
+ * Sends through a template, and again after a failure that may pass. The message's id keeps a stream from storing it twice. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class RetryingPort implements MessagePort {
     private static final Duration PAUSE = Duration.ofMillis(250);
 

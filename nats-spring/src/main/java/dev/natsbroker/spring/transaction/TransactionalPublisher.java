@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the messages are lost without a trace.
  *
  * <p>Thread-safe; bound to the transaction of the calling thread. Reactive transactions are not supported.
+ *
+ * @since 0.1.0
  */
 public final class TransactionalPublisher {
     private final PayloadConverters converters;

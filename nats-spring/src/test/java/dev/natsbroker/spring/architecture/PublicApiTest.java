@@ -1,14 +1,14 @@
 package dev.natsbroker.spring.architecture;
 
-import java.lang.module.ModuleDescriptor.Version;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.architecture.PublicType.Declaration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +31,8 @@ class PublicApiTest {
     private static final Path PAGE = Path.of("../docs/starter-api.md");
     private static final List<Path> SOURCES = SpringModules.sources("src/main/java");
     private static final List<PublicType> TYPES = PublicType.in(SOURCES);
-    private static final List<PublicType> API = TYPES.stream().filter(PublicType::isApi).toList();
+    private static final List<PublicType> API =
+            TYPES.stream().filter(PublicType::isApi).toList();
 
     private static Stream<Path> packages() {
         return SOURCES.stream().filter(source -> source.endsWith("package-info.java"));
@@ -40,15 +41,18 @@ class PublicApiTest {
     @Test
     void shouldSayOfEveryPackageWhetherItIsApi() {
         assertThat(packages())
-                .filteredOn(info -> !SpringModules.read(info).matches("(?s).*@API\\(status = API\\.Status\\.(STABLE|INTERNAL)\\).*"))
-                .as("packages that lack @API(status = API.Status.INTERNAL), or STABLE if they have types for applications")
+                .filteredOn(info -> !SpringModules.read(info)
+                        .matches("(?s).*@API\\(status = API\\.Status\\.(STABLE|INTERNAL)\\).*"))
+                .as(
+                        "packages that lack @API(status = API.Status.INTERNAL), or STABLE if they have types for applications")
                 .isEmpty();
     }
 
     @Test
     void shouldNameTheFirstReleaseOfEachApiType() {
         Map<String, String> released = firstReleases();
-        String next = matches(SpringModules.read(Path.of("../pom.xml")), "<version>(\\d+\\.\\d+\\.\\d+)").get(0);
+        String next = matches(SpringModules.read(Path.of("../pom.xml")), "<version>(\\d+\\.\\d+\\.\\d+)")
+                .get(0);
 
         assertThat(API)
                 .isNotEmpty()
@@ -63,20 +67,33 @@ class PublicApiTest {
         List<String> listed = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|.*\\|(.*)\\|$")
                 .matcher(SpringModules.read(PAGE))
                 .results()
-                .flatMap(row -> matches(row.group(2), "`@?(\\w+)`").stream().map(type -> "dev.natsbroker." + row.group(1) + "." + type))
+                .flatMap(row -> matches(row.group(2), "`@?(\\w+)`").stream()
+                        .map(type -> "dev.natsbroker." + row.group(1) + "." + type))
                 .toList();
-        List<String> api = API.stream().filter(PublicType::isTopLevel).map(PublicType::name).toList();
+        List<String> api = API.stream()
+                .filter(PublicType::isTopLevel)
+                .map(PublicType::name)
+                .toList();
 
-        assertThat(api).filteredOn(type -> !listed.contains(type)).as("API types that the row of their package in " + PAGE + " lacks" + OR_INTERNAL).isEmpty();
-        assertThat(listed).filteredOn(type -> !api.contains(type)).as("types in " + PAGE + " that are no API").isEmpty();
+        assertThat(api)
+                .filteredOn(type -> !listed.contains(type))
+                .as("API types that the row of their package in " + PAGE + " lacks" + OR_INTERNAL)
+                .isEmpty();
+        assertThat(listed)
+                .filteredOn(type -> !api.contains(type))
+                .as("types in " + PAGE + " that are no API")
+                .isEmpty();
     }
 
     @Test
     void shouldHandOutInternalTypesOnlyFromInternalMembers() {
-        List<PublicType> internal = TYPES.stream().filter(type -> type.isTopLevel() && !type.isApi()).toList();
+        List<PublicType> internal = TYPES.stream()
+                .filter(type -> type.isTopLevel() && !type.isApi())
+                .toList();
 
         assertThat(API.stream().flatMap(type -> leaks(type, internal)))
-                .as("members of the API with internal types: give the member @API(status = API.Status.INTERNAL) and @hidden, or make the type API")
+                .as(
+                        "members of the API with internal types: give the member @API(status = API.Status.INTERNAL) and @hidden, or make the type API")
                 .isEmpty();
     }
 
@@ -86,7 +103,10 @@ class PublicApiTest {
                 .filter(other -> other.packageName().equals(type.packageName()) || code.contains(other.name()))
                 .map(PublicType::simpleName)
                 .toList();
-        return promised(type).flatMap(member -> member.words().stream().filter(inScope::contains).map(used -> member.place() + " names " + used));
+        return promised(type)
+                .flatMap(member -> member.words().stream()
+                        .filter(inScope::contains)
+                        .map(used -> member.place() + " names " + used));
     }
 
     private static Stream<Declaration> promised(PublicType type) {
@@ -100,7 +120,8 @@ class PublicApiTest {
     @Test
     void shouldNotCallTheApiInternal() {
         assertThat(API.stream().flatMap(PublicApiTest::promised))
-                .filteredOn(declaration -> declaration.javadoc().toLowerCase(Locale.ROOT).contains("internal"))
+                .filteredOn(declaration ->
+                        declaration.javadoc().toLowerCase(Locale.ROOT).contains("internal"))
                 .map(Declaration::place)
                 .as("API whose Javadoc says \"internal\"" + OR_INTERNAL)
                 .isEmpty();
@@ -109,7 +130,8 @@ class PublicApiTest {
     @Test
     void shouldHideWhatIsInternalFromTheJavadoc() {
         assertThat(TYPES.stream().filter(type -> !type.isInInternalPackage()).flatMap(PublicApiTest::declarations))
-                .filteredOn(declaration -> declaration.isMarkedInternal() != declaration.javadoc().contains("@hidden"))
+                .filteredOn(declaration ->
+                        declaration.isMarkedInternal() != declaration.javadoc().contains("@hidden"))
                 .map(Declaration::place)
                 .as("declarations with only one of @API(status = API.Status.INTERNAL) and @hidden")
                 .isEmpty();
@@ -122,7 +144,9 @@ class PublicApiTest {
             assertThat(matches(SpringModules.read(module.resolve("pom.xml")), "<sourceFileExclude>(.*)/\\*\\.java<"))
                     .as("sourceFileExcludes of Javadoc in %s/pom.xml", module)
                     .map(folder -> root.resolve(folder).resolve("package-info.java"))
-                    .containsExactlyInAnyOrderElementsOf(packages().filter(info -> info.startsWith(root) && PublicType.isInternalPackage(info)).toList());
+                    .containsExactlyInAnyOrderElementsOf(packages()
+                            .filter(info -> info.startsWith(root) && PublicType.isInternalPackage(info))
+                            .toList());
         });
     }
 
@@ -169,6 +193,10 @@ class PublicApiTest {
     }
 
     private static List<String> matches(String text, String pattern) {
-        return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1)).toList();
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 }

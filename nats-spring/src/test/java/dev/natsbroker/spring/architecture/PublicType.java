@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param isApi whether neither it nor what encloses it is marked as internal
  * @param since its {@code @since}, or that of the type that encloses it; empty if there is none
  */
-record PublicType(Path source, String name, boolean isApi, String since, Declaration declaration, List<Declaration> members) {
+record PublicType(
+        Path source, String name, boolean isApi, String since, Declaration declaration, List<Declaration> members) {
     private static final Pattern SINCE = Pattern.compile("@since (\\S+)");
     private static final Pattern WORD = Pattern.compile("\\w+");
 
@@ -76,7 +77,8 @@ record PublicType(Path source, String name, boolean isApi, String since, Declara
     static List<PublicType> in(List<Path> sources) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            JavacTask task = (JavacTask) compiler.getTask(null, files, null, List.of("-proc:none"), null, files.getJavaFileObjectsFromPaths(sources));
+            JavacTask task = (JavacTask) compiler.getTask(
+                    null, files, null, List.of("-proc:none"), null, files.getJavaFileObjectsFromPaths(sources));
             Trees trees = Trees.instance(task);
             List<PublicType> found = new ArrayList<>();
             for (CompilationUnitTree unit : task.parse()) {
@@ -92,7 +94,11 @@ record PublicType(Path source, String name, boolean isApi, String since, Declara
         void read() {
             for (Tree tree : unit.getTypeDecls()) {
                 if (tree instanceof ClassTree type && isVisible(type.getModifiers(), null)) {
-                    add(new TreePath(new TreePath(unit), type), unit.getPackageName() + ".", !isInternalPackage(source), "");
+                    add(
+                            new TreePath(new TreePath(unit), type),
+                            unit.getPackageName() + ".",
+                            !isInternalPackage(source),
+                            "");
                 }
             }
         }
@@ -100,18 +106,29 @@ record PublicType(Path source, String name, boolean isApi, String since, Declara
         private void add(TreePath path, String prefix, boolean isWithinApi, String enclosingSince) {
             ClassTree type = (ClassTree) path.getLeaf();
             String name = prefix + type.getSimpleName();
-            Declaration own = declaration(path, type.getModifiers(), type.getImplementsClause().toString());
+            Declaration own = declaration(
+                    path, type.getModifiers(), type.getImplementsClause().toString());
             boolean isApi = isWithinApi && !own.isMarkedInternal();
-            String since = SINCE.matcher(own.javadoc()).results().map(tag -> tag.group(1)).findFirst().orElse(enclosingSince);
+            String since = SINCE.matcher(own.javadoc())
+                    .results()
+                    .map(tag -> tag.group(1))
+                    .findFirst()
+                    .orElse(enclosingSince);
             List<Declaration> members = new ArrayList<>();
             for (Tree member : type.getMembers()) {
                 TreePath inner = new TreePath(path, member);
                 if (member instanceof ClassTree nested && isVisible(nested.getModifiers(), type)) {
                     add(inner, name + "$", isApi, since);
                 } else if (member instanceof MethodTree method && isVisible(method.getModifiers(), type)) {
-                    List<Tree> parameters = method.getParameters().stream().map(VariableTree::getType).toList();
-                    members.add(declaration(inner, method.getModifiers(), method.getReturnType() + " " + parameters + method.getThrows()));
-                } else if (member instanceof VariableTree field && (isVisible(field.getModifiers(), type) || isComponent(field, type))) {
+                    List<Tree> parameters = method.getParameters().stream()
+                            .map(VariableTree::getType)
+                            .toList();
+                    members.add(declaration(
+                            inner,
+                            method.getModifiers(),
+                            method.getReturnType() + " " + parameters + method.getThrows()));
+                } else if (member instanceof VariableTree field
+                        && (isVisible(field.getModifiers(), type) || isComponent(field, type))) {
                     members.add(declaration(inner, field.getModifiers(), String.valueOf(field.getType())));
                 }
             }
@@ -119,7 +136,8 @@ record PublicType(Path source, String name, boolean isApi, String since, Declara
         }
 
         private Declaration declaration(TreePath path, ModifiersTree modifiers, String signature) {
-            long line = unit.getLineMap().getLineNumber(trees.getSourcePositions().getStartPosition(unit, path.getLeaf()));
+            long line =
+                    unit.getLineMap().getLineNumber(trees.getSourcePositions().getStartPosition(unit, path.getLeaf()));
             return new Declaration(
                     source + ":" + line,
                     modifiers.getAnnotations().toString().contains("Status.INTERNAL"),
@@ -128,13 +146,17 @@ record PublicType(Path source, String name, boolean isApi, String since, Declara
         }
 
         private static boolean isComponent(VariableTree field, ClassTree owner) {
-            return owner.getKind() == Tree.Kind.RECORD && !field.getModifiers().getFlags().contains(Modifier.STATIC);
+            return owner.getKind() == Tree.Kind.RECORD
+                    && !field.getModifiers().getFlags().contains(Modifier.STATIC);
         }
 
         private static boolean isVisible(ModifiersTree modifiers, @Nullable ClassTree owner) {
             Set<Modifier> flags = modifiers.getFlags();
-            boolean isPublicByDefault = owner != null && (owner.getKind() == Tree.Kind.INTERFACE || owner.getKind() == Tree.Kind.ANNOTATION_TYPE);
-            return flags.contains(Modifier.PUBLIC) || flags.contains(Modifier.PROTECTED) || (isPublicByDefault && !flags.contains(Modifier.PRIVATE));
+            boolean isPublicByDefault = owner != null
+                    && (owner.getKind() == Tree.Kind.INTERFACE || owner.getKind() == Tree.Kind.ANNOTATION_TYPE);
+            return flags.contains(Modifier.PUBLIC)
+                    || flags.contains(Modifier.PROTECTED)
+                    || (isPublicByDefault && !flags.contains(Modifier.PRIVATE));
         }
     }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param rolesClaim the claim that holds the roles, as a list or a space-separated string; may be a path such as {@code realm_access.roles}
  * @param everybody the grant for all tokens
  * @param roles additional grants by role; the first role that names an account selects it, and roles of other accounts are then ignored
+ * @since 0.2.0
  */
 public record ClaimsMapping(String userClaim, String rolesClaim, Grant everybody, Map<String, Grant> roles) {
     /** Copies the roles, in their order. */

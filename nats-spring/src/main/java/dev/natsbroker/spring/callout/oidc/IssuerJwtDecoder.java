@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.oauth2.jose.jws.SignatureAlgorithm;
 import org.springframework.security.oauth2.jwt.Jwt;
@@ -41,7 +42,10 @@ import org.springframework.util.Assert;
  * issuer is first contacted when a token arrives, so the application can start without it. Tokens with an unknown key trigger at most two key
  * requests in five seconds, regardless of their sender. Cached keys remain in use while the issuer is down, and no caller waits longer than
  * the timeout. Thread-safe.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class IssuerJwtDecoder implements JwtDecoder {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);

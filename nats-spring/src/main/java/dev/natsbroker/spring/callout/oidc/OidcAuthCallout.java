@@ -23,6 +23,8 @@ import org.springframework.security.oauth2.jwt.JwtValidationException;
 /**
  * Authenticates clients that send an access token as their token or password. Their connections are closed when the token expires; a token
  * without an expiration time is rejected. Thread-safe.
+ *
+ * @since 0.2.0
  */
 public final class OidcAuthCallout {
     private static final Logger log = LoggerFactory.getLogger(OidcAuthCallout.class);

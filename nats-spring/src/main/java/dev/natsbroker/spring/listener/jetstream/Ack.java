@@ -12,6 +12,8 @@ import java.util.List;
  *
  * <p>Thread-safe, and usable after the handler has returned. The container signals progress only while the handler runs; code that holds the
  * message longer than the ack wait must call {@link #inProgress()}.
+ *
+ * @since 0.1.0
  */
 public interface Ack {
     /**

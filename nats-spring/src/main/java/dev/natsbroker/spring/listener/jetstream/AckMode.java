@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-/** Determines how and when messages are acknowledged. */
+/**
+ * Determines how and when messages are acknowledged.
+ *
+ * @since 0.1.0
+ */
 public enum AckMode {
     /** The container acknowledges after the handler returns, without waiting for the server. */
     AUTO,

@@ -4,7 +4,11 @@ import dev.natsbroker.spring.NatsException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Thrown by a batch handler to report that specific messages failed, each with its own cause; the other messages succeeded. */
+/**
+ * Thrown by a batch handler to report that specific messages failed, each with its own cause; the other messages succeeded.
+ *
+ * @since 0.1.0
+ */
 public class BatchFailureException extends NatsException {
     private static final long serialVersionUID = 1L;
 

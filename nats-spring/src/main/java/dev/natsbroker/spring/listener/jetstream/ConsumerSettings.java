@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param provision how the consumer is provisioned
  * @param inactiveThreshold how long the server retains an inactive consumer; null for no limit
  * @param orderByToken position of the subject token, from 1, whose messages are delivered one at a time for each value; null for none
+ * @since 0.1.0
  */
 public record ConsumerSettings(
         String stream,

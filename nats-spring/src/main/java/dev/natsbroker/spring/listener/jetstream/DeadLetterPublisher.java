@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes messages that could not be processed, with headers that describe the failure. Calls block. Thread-safe. */
+/**
+ * Publishes messages that could not be processed, with headers that describe the failure. Calls block. Thread-safe.
+ *
+ * @since 0.2.0
+ */
 public final class DeadLetterPublisher {
     private static final Logger log = LoggerFactory.getLogger(DeadLetterPublisher.class);
 

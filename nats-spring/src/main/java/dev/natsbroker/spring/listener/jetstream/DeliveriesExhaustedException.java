@@ -2,7 +2,11 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 
-/** The cause of a dead letter for a message that reached its consumer's max deliver without being acknowledged. */
+/**
+ * The cause of a dead letter for a message that reached its consumer's max deliver without being acknowledged.
+ *
+ * @since 0.1.0
+ */
 public class DeliveriesExhaustedException extends NatsException {
     private static final long serialVersionUID = 1L;
 

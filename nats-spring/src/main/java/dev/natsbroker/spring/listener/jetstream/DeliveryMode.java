@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-/** How messages are delivered from a stream to a listener. */
+/**
+ * How messages are delivered from a stream to a listener.
+ *
+ * @since 0.1.0
+ */
 public enum DeliveryMode {
     /** A durable pull consumer from which each instance pulls as many messages as it has capacity for. */
     PULL,

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import java.time.Duration;
 
-/** The action to take for a message whose handler failed. */
+/**
+ * The action to take for a message whose handler failed.
+ *
+ * @since 0.1.0
+ */
 public sealed interface ErrorAction {
     /**
      * Redelivers the message.

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * One of the methods that share a consumer, and the messages that it takes. With no subjects and no types, and unless it is the default, it
@@ -13,7 +14,9 @@ import java.util.List;
  * @param types the types of its messages; empty for any
  * @param isDefault whether it takes the messages that no other method takes
  * @param sendTo the subjects to publish its results to
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record HandlerMethod(
         ListenerMethod method,
         List<SubjectPattern> subjects,

@@ -12,13 +12,17 @@ import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
  * Chooses one of a listener's methods for each message: by its type, its subject, the class of its payload, or else the default method. A type
  * is only compared with the declared names, so a message cannot make the application load a class. Immutable.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class HandlerSelector {
 
     private final List<HandlerMethod> methods;

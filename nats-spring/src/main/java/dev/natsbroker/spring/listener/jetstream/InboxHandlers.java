@@ -11,12 +11,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps the handlers of a listener that has an {@link Inbox}. They run in the transaction that records their messages, and a message that was
  * recorded before succeeds without a call. Thread-safe.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class InboxHandlers {
     private interface Handler {
         /** @param fresh the indexes of the messages that are no repeats; not empty */

@@ -3,7 +3,11 @@ package dev.natsbroker.spring.listener.jetstream;
 import io.nats.client.Message;
 import java.util.List;
 
-/** Handles batches of messages from a stream. Called by several threads when the listener's concurrency is above 1. */
+/**
+ * Handles batches of messages from a stream. Called by several threads when the listener's concurrency is above 1.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface JetStreamBatchHandler {
     /**

@@ -14,9 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Invokes a method for each batch with the messages that can be converted; the others fail individually without blocking the batch. Thread-safe. */
+/**
+ * Invokes a method for each batch with the messages that can be converted; the others fail individually without blocking the batch. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler {
     private final ListenerInvoker invoker;
     private final ElementReader reader;

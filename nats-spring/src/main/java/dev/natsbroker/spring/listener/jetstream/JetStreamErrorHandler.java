@@ -2,7 +2,11 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import io.nats.client.Message;
 
-/** Strategy for handling messages whose handler failed; {@link RetrySettings} is the usual implementation. Thread-safe. */
+/**
+ * Strategy for handling messages whose handler failed; {@link RetrySettings} is the usual implementation. Thread-safe.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface JetStreamErrorHandler {
     /**

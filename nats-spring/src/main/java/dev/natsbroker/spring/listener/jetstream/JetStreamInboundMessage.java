@@ -6,9 +6,15 @@ import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsJetStreamMetaData;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts a stream message for handler methods. */
+/**
+ * Adapts a stream message for handler methods.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class JetStreamInboundMessage extends InboundMessage {
     private final Ack ack;
 

@@ -25,6 +25,8 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * gone.
  *
  * <p>Thread-safe once started; call the setters before starting it.
+ *
+ * @since 0.1.0
  */
 public final class JetStreamListenerContainer extends AbstractNatsListenerContainer {
     private final ConsumerSettings consumer;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param inFlight received and neither handled nor returned to the server
  * @param lag messages that are undelivered or unacknowledged, as the server has just reported; -1 if not known
  * @param lastFailure why the listener is not consuming; null if it is, or has not tried
+ * @since 0.1.0
  */
 public record JetStreamListenerState(
         String stream,

@@ -2,7 +2,11 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import io.nats.client.Message;
 
-/** Handles single messages from a stream. Called by several threads at a time when the listener's concurrency is above 1. */
+/**
+ * Handles single messages from a stream. Called by several threads at a time when the listener's concurrency is above 1.
+ *
+ * @since 0.1.0
+ */
 @FunctionalInterface
 public interface JetStreamMessageHandler {
     /**

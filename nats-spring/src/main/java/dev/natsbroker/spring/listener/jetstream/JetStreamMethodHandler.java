@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Invokes a method for each message. It waits for an asynchronous result, and publishes the result before the message is acknowledged.
  * Thread-safe.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private static final Logger log = LoggerFactory.getLogger(JetStreamMethodHandler.class);
 

@@ -3,8 +3,14 @@ package dev.natsbroker.spring.listener.jetstream;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 
-/** Creates schedulers for progress signals, each with one thread that exists only while a task is scheduled. */
+/**
+ * Creates schedulers for progress signals, each with one thread that exists only while a task is scheduled.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class ListenerScheduler {
     private ListenerScheduler() {}
 

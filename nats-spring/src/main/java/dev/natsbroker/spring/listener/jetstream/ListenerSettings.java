@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param pullExpires expiration of a pull request; the idle heartbeat is a sixth of it, and a push consumer that is idle for a third of it is
  *     checked for existence
  * @param jetStreamOptions API prefix or domain, and the request timeout
+ * @since 0.1.0
  */
 public record ListenerSettings(
         String id,

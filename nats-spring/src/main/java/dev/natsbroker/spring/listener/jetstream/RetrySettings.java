@@ -14,6 +14,7 @@ import java.util.List;
  * @param multiplier multiplier applied to the delay after each failure, at least 1
  * @param maxDelay maximum delay
  * @param terminal non-retryable exceptions, also matched as causes; the message is dead-lettered immediately
+ * @since 0.1.0
  */
 public record RetrySettings(
         int maxAttempts,

@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-/** What a listener does when it cannot start consuming, because the server is unavailable, the stream is missing, or the consumer does not match. */
+/**
+ * What a listener does when it cannot start consuming, because the server is unavailable, the stream is missing, or the consumer does not match.
+ *
+ * @since 0.1.0
+ */
 public enum StartupFailurePolicy {
     /** The exception is propagated, which fails application startup. */
     STOP,

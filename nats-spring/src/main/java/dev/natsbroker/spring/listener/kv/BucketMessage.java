@@ -6,10 +6,16 @@ import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Message;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 
-/** Adapts a bucket change for handler methods. The payload is the value's bytes; a removed key has none. */
+/**
+ * Adapts a bucket change for handler methods. The payload is the value's bytes; a removed key has none.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class BucketMessage extends ListenerMessage {
     private static final byte[] NONE = {};
 

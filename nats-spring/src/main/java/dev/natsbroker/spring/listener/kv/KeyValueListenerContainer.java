@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * loss or broker outage. A change is delivered once: a handler failure is reported but not retried.
  *
  * <p>While paused, the container blocks the watch; pending changes are delivered on resume.
+ *
+ * @since 0.1.0
  */
 public final class KeyValueListenerContainer extends AbstractNatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(KeyValueListenerContainer.class);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param retryInterval interval between attempts to watch
  * @param autoStartup whether to start with the application context
  * @param shutdownTimeout maximum time to wait for a running handler when the listener stops
+ * @since 0.1.0
  */
 public record KeyValueListenerOptions(
         String bucket,

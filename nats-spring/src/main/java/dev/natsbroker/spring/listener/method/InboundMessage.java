@@ -6,11 +6,17 @@ import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 
-/** Adapts a client library message for Spring's handler methods; the payload is its raw bytes. */
+/**
+ * Adapts a client library message for Spring's handler methods; the payload is its raw bytes.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public class InboundMessage extends ListenerMessage {
     private final Message message;
     private final @Nullable SubjectPattern pattern;

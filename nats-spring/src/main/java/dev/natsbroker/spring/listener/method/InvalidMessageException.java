@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when a message cannot be converted to the arguments of a listener method. The method was not invoked, and the same message will fail
  * again. Subclasses indicate the reason. Exceptions of the method itself are never of this type.
+ *
+ * @since 0.1.0
  */
 public class InvalidMessageException extends NatsException {
     private static final long serialVersionUID = 1L;

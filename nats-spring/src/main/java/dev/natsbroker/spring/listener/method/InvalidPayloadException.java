@@ -7,7 +7,11 @@ import org.springframework.validation.BindingResult;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
-/** Thrown when a payload was converted but violates the constraints checked by {@code @Valid}. */
+/**
+ * Thrown when a payload was converted but violates the constraints checked by {@code @Valid}.
+ *
+ * @since 0.1.0
+ */
 public class InvalidPayloadException extends InvalidMessageException {
     private static final long serialVersionUID = 1L;
 

@@ -12,6 +12,8 @@ import org.springframework.messaging.MessageHeaders;
  * id or timestamp.
  *
  * <p>Read by the thread that handles the message and, later, by the thread that completes its result.
+ *
+ * @since 0.1.0
  */
 public abstract class ListenerMessage implements Message<Object> {
     private volatile @Nullable MessageHeaders headers;

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.convert.ConversionService;
@@ -15,7 +16,12 @@ import org.springframework.messaging.handler.invocation.HandlerMethodArgumentRes
 import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.ValidationAnnotationUtils;
 
-/** Creates {@link ListenerMethod}s with the converters, the validator and the argument resolvers of an application. Immutable. */
+/**
+ * Creates {@link ListenerMethod}s with the converters, the validator and the argument resolvers of an application. Immutable.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class ListenerMethodFactory {
     private final List<HandlerMethodArgumentResolver> resolvers;
     private final boolean validates;

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import org.apiguardian.api.API;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
@@ -21,7 +22,10 @@ import org.springframework.util.ClassUtils;
 /**
  * Registers runtime hints for methods that receive or send messages: the method itself, and its payload and return types, which converters
  * read and write.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ListenerReflectiveProcessor implements ReflectiveProcessor {
     /** By name, since its package depends on this one. */
     private static final String JET_STREAM_LISTENER = "dev.natsbroker.spring.annotation.JetStreamListener";

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.method;
 
 import java.lang.reflect.Type;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param payload the type of the payload; null if no argument takes it converted
  * @param headers the headers that its arguments take
  * @param result the type of its result; null if it has none
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record MessageSignature(
         @Nullable Type payload,
         List<HeaderArgument> headers,

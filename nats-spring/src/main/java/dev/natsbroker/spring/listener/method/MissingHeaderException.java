@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener.method;
 
-/** Thrown when a message lacks a header that a listener method requires. */
+/**
+ * Thrown when a message lacks a header that a listener method requires.
+ *
+ * @since 0.1.0
+ */
 public class MissingHeaderException extends InvalidMessageException {
     private static final long serialVersionUID = 1L;
 

@@ -8,6 +8,8 @@ import java.util.Set;
 /**
  * A subject with wildcards ({@code *}, {@code >}) and placeholders: {@code {region}} is one token, {@code {*path}} at the end is
  * one or more tokens. {@code orders.{region}.{*path}} subscribes to {@code orders.*.>}. Immutable.
+ *
+ * @since 0.1.0
  */
 public final class SubjectPattern {
     private final String pattern;

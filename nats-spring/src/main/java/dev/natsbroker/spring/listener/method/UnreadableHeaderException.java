@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener.method;
 
-/** Thrown when a header or subject token cannot be converted to the type of a listener method's argument. */
+/**
+ * Thrown when a header or subject token cannot be converted to the type of a listener method's argument.
+ *
+ * @since 0.1.0
+ */
 public class UnreadableHeaderException extends InvalidMessageException {
     private static final long serialVersionUID = 1L;
 

@@ -30,6 +30,8 @@ import org.springframework.util.ConcurrentLruCache;
  * Converts Avro records to and from the single-object encoding, which has the fingerprint of the writer's schema. A generated class reads its
  * own schema, and those versions of it that the {@link SchemaStore} has. A {@code GenericRecord} reads every schema of the store. Only the
  * schema of the declared class decides which classes are made, never that of the writer.
+ *
+ * @since 0.4.0
  */
 public final class AvroConverter implements PayloadConverter {
     private static final short MARKER = (short) 0xC301;

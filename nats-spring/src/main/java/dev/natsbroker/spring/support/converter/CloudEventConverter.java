@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts the {@link CloudEvent} of the CloudEvents SDK as the protocol binding for NATS defines it. It reads both modes. Where there are no
  * headers, as in a bucket, it writes structured mode. An event's {@code source} and {@code id} are the {@linkplain Payload#id id} of its payload.
+ *
+ * @since 0.4.0
  */
 public final class CloudEventConverter implements PayloadConverter {
     private final CloudEventMode mode;

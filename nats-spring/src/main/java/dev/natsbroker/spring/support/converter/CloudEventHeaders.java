@@ -11,10 +11,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
-/** The headers of CloudEvents, as their protocol binding for NATS defines them. Needs no CloudEvents library. */
+/**
+ * The headers of CloudEvents, as their protocol binding for NATS defines them. Needs no CloudEvents library.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class CloudEventHeaders {
     /** Structured mode needs Jackson. */
     static final boolean HAS_JSON =

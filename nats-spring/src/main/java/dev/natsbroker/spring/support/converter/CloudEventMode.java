@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.support.converter;
 
-/** How a CloudEvent is put into a message. */
+/**
+ * How a CloudEvent is put into a message.
+ *
+ * @since 0.4.0
+ */
 public enum CloudEventMode {
     /** Each attribute is a header that begins with {@code ce-}, and the event's data is the payload. */
     BINARY,

@@ -5,7 +5,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Converts all types other than byte arrays and strings to and from JSON, using the application's mapper. */
+/**
+ * Converts all types other than byte arrays and strings to and from JSON, using the application's mapper.
+ *
+ * @since 0.1.0
+ */
 public final class JacksonConverter implements PayloadConverter {
     private final JsonMapper mapper;
 

@@ -3,9 +3,15 @@ package dev.natsbroker.spring.support.converter;
 import io.nats.client.impl.Headers;
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes media types without parsing them, which would be too slow for each message. For internal use. */
+/**
+ * Recognizes media types without parsing them, which would be too slow for each message.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class MediaTypes {
     static final String HEADER = "Content-Type";
     static final String JSON = "application/json";

@@ -13,6 +13,8 @@ import org.springframework.util.MimeType;
  * Makes a Spring {@link MessageConverter} the converter for some types, in messages and buckets. Declare it as a bean. The headers that the
  * converter writes are sent. So that a sender cannot name a class, it receives only the headers that {@link #withHeaders} lists, the media type
  * without parameters other than the charset, and no serialized Java object. Immutable.
+ *
+ * @since 0.4.0
  */
 public final class MessageConverterAdapter implements PayloadConverter {
     private final GuardedMessageConverter converter;

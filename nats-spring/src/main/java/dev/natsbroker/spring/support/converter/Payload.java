@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     and its content type replace those that the sender has given.
  * @param id what identifies the value, in printable ASCII; a published message gets its {@code Nats-Msg-Id} from it. Null for none, and in
  *     received payloads.
+ * @since 0.1.0
  */
 @SuppressWarnings("ArrayRecordComponent") // only carries the array, never compared
 public record Payload(

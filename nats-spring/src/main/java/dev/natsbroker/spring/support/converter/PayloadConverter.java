@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A format that uses headers also overrides the three methods that have a {@link Payload}. Buckets and caches store no headers: they call
  * {@link #write}, and their payloads come back without headers and content type.
+ *
+ * @since 0.1.0
  */
 public interface PayloadConverter {
     /** The media type that {@link #write} produces, for the {@code Content-Type} header; null for no header. */

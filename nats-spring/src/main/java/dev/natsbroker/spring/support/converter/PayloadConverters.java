@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * An application's ordered payload converters; the first one that supports a conversion is used. Byte arrays and strings pass through;
  * everything else needs a converter such as {@link JacksonConverter}. {@link PayloadFormats} makes the instance for an application's beans and
  * class path. Thread-safe.
+ *
+ * @since 0.1.0
  */
 public final class PayloadConverters {
     private static final byte[] EMPTY = {};

@@ -12,7 +12,11 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Finds the converters of an application: its beans, and those for the formats whose libraries are on its class path. */
+/**
+ * Finds the converters of an application: its beans, and those for the formats whose libraries are on its class path.
+ *
+ * @since 0.4.0
+ */
 public final class PayloadFormats {
     static final String JACKSON = "tools.jackson.databind.json.JsonMapper";
     private static final String PROTOBUF = "com.google.protobuf.MessageLite";

@@ -12,6 +12,8 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Converts Protobuf messages to and from their binary encoding. A payload is read as the generated class that the receiver declares, also if it
  * has no content type. No bytes are a message whose fields all have their defaults.
+ *
+ * @since 0.4.0
  */
 public final class ProtobufConverter implements PayloadConverter {
     private static final ClassValue<Optional<MessageLite>> DEFAULT_INSTANCES = new ClassValue<>() {

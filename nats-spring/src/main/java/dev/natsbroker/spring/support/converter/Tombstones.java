@@ -4,9 +4,15 @@ import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.lang.reflect.Type;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a message without a value from one whose value is written as no bytes, as a Protobuf message of defaults is. For internal use. */
+/**
+ * Tells a message without a value from one whose value is written as no bytes, as a Protobuf message of defaults is.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class Tombstones {
     private static final String NO_VALUE = "Nats-No-Value";
 

@@ -13,7 +13,11 @@ import org.springframework.cloud.stream.config.BindingHandlerAdvise.MappingsProv
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 
-/** The binder's beans in the application context: the prefix of default properties, and components that must stop before the connection. */
+/**
+ * The binder's beans in the application context: the prefix of default properties, and components that must stop before the connection.
+ *
+ * @since 0.2.0
+ */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 public final class NatsBinderAutoConfiguration {
 

@@ -19,6 +19,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.topology.TopologyProvisioner;
+import org.apiguardian.api.API;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -39,7 +40,10 @@ import org.springframework.messaging.MessageHandler;
 /**
  * Configuration of the binder. Spring Cloud Stream creates a context for it: a child of the application's, whose connection it uses, or a
  * separate one with its own connection if the binder has an environment.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(Binder.class)
 @Import(OwnConnectionConfiguration.class)

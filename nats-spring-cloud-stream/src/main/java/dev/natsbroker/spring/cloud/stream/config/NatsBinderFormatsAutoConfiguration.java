@@ -15,7 +15,11 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
-/** Lets functions take and return Protobuf, Avro and CloudEvents. It comes last, so that other libraries' converters for them are asked first. */
+/**
+ * Lets functions take and return Protobuf, Avro and CloudEvents. It comes last, so that other libraries' converters for them are asked first.
+ *
+ * @since 0.4.0
+ */
 @AutoConfiguration
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @Conditional(NatsBinderFormatsAutoConfiguration.OnAnyFormat.class)

@@ -6,7 +6,11 @@ import io.nats.client.api.DeliverPolicy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** NATS-specific properties of an input binding, in addition to the common consumer properties. */
+/**
+ * NATS-specific properties of an input binding, in addition to the common consumer properties.
+ *
+ * @since 0.2.0
+ */
 public class NatsConsumerProperties {
     /** Whether to subscribe with core NATS instead of JetStream. */
     private boolean core;

@@ -1,5 +1,7 @@
 /** Configuration properties of the binder and its bindings. */
+@API(status = API.Status.STABLE)
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.properties;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;
