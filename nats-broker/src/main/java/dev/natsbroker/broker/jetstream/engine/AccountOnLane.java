@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.log.StreamQuantum;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.stream.core.KeptMemory;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
@@ -22,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +35,14 @@ final class AccountOnLane implements StreamHost {
      * @param storage the storage on this server
      * @param servers the servers that hold the stream
      * @param olderServer see {@link StreamHost#olderServer}
-     * @param allServersKeepProducers see {@link StreamHost#allServersKeepProducers}
+     * @param producerSupport see {@link StreamHost#producerSupport}
      */
     record Replicas(
             int count,
             StreamStorage storage,
             Supplier<@Nullable ClusterInfo> servers,
             Supplier<@Nullable String> olderServer,
-            BooleanSupplier allServersKeepProducers) {}
+            Supplier<ProducerSupport> producerSupport) {}
 
     private static final byte[] SID = {'0'};
     private static final MessageSink NO_RECEIVER = (message, subscription, batch) -> false;
@@ -243,8 +243,8 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
-    public boolean allServersKeepProducers() {
-        return replicas.allServersKeepProducers.getAsBoolean();
+    public ProducerSupport producerSupport() {
+        return replicas.producerSupport.get();
     }
 
     private static byte[] bytes(String text) {

@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -37,7 +38,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ final class LaneStores implements StreamStores {
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
     private volatile Supplier<@Nullable String> olderServer = () -> null;
-    private volatile BooleanSupplier allServersKeepProducers = () -> true;
+    private volatile Supplier<ProducerSupport> producerSupport = () -> ProducerSupport.COMPLETE;
     private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
 
     LaneStores(
@@ -88,9 +88,9 @@ final class LaneStores implements StreamStores {
         handovers = coordinators;
     }
 
-    void findOlderServersBy(Supplier<@Nullable String> finder, BooleanSupplier allKeepProducers) {
+    void findOlderServersBy(Supplier<@Nullable String> finder, Supplier<ProducerSupport> support) {
         olderServer = finder;
-        allServersKeepProducers = allKeepProducers;
+        producerSupport = support;
     }
 
     /** The context for a file store that writes to {@code log}. */
@@ -199,11 +199,7 @@ final class LaneStores implements StreamStores {
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
         AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(
-                config.numReplicas(),
-                storage,
-                cluster,
-                () -> olderServer.get(),
-                () -> allServersKeepProducers.getAsBoolean());
+                config.numReplicas(), storage, cluster, () -> olderServer.get(), () -> producerSupport.get());
         return new AccountOnLane(setup, account.core(), account.resources(), heap, storageWatch, replicas);
     }
 

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -66,9 +66,9 @@ public final class StreamHosting {
         return directory;
     }
 
-    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer} and {@code allServersKeepProducers}, on any thread. */
-    public void findOlderServersBy(Supplier<@Nullable String> finder, BooleanSupplier allKeepProducers) {
-        stores.findOlderServersBy(finder, allKeepProducers);
+    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer} and {@code producerSupport}, on any thread. */
+    public void findOlderServersBy(Supplier<@Nullable String> finder, Supplier<ProducerSupport> support) {
+        stores.findOlderServersBy(finder, support);
     }
 
     /** Sets what creates the coordinator for each start of a stream of the cluster, on the stream's lane. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
@@ -56,9 +57,14 @@ public final class Catalog {
         return OlderServers.keepingNoMessages(livePeers, servers.values());
     }
 
-    /** Whether no server is known to run a release before 0.5.0. */
-    public boolean allServersKeepProducers(LivePeers livePeers) {
-        return !OlderServers.anyKeepsNoProducers(livePeers, servers.values());
+    /** Whether the servers remember the producers of their streams. */
+    public ProducerSupport producerSupport(LivePeers livePeers) {
+        if (OlderServers.anyOnlineKeepsNoProducers(livePeers)) {
+            return ProducerSupport.LACKING;
+        }
+        return OlderServers.anyMayKeepNoProducers(livePeers, servers.values())
+                ? ProducerSupport.UNCERTAIN
+                : ProducerSupport.COMPLETE;
     }
 
     /** The groups by their ids. */

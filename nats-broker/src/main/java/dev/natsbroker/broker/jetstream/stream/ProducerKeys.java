@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ProducerKey;
 import dev.natsbroker.broker.jetstream.store.ProducerTable;
@@ -85,7 +86,7 @@ final class ProducerKeys {
         return !config.noAck()
                 && subjectsBytes > 0
                 && subjectsBytes <= SUBJECTS_BYTES_MAX
-                && context.host().allServersKeepProducers();
+                && context.host().producerSupport() == ProducerSupport.COMPLETE;
     }
 
     private void reset(byte[] secret) {
@@ -130,7 +131,7 @@ final class ProducerKeys {
         if (!table.hasSecret() || context.store().hasFailed()) {
             return;
         }
-        if (!context.host().allServersKeepProducers()) {
+        if (context.host().producerSupport() == ProducerSupport.LACKING) {
             reset(NOTHING);
             return;
         }

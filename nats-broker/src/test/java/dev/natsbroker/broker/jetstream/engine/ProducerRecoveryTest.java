@@ -91,7 +91,7 @@ class ProducerRecoveryTest {
             start(losesPower ? server.disk.image(true) : stop());
 
             assertThat(send(2, 0, REPEAT)).contains("\"seq\":2,\"ordered\":true");
-            assertThat(send(3, 1, REPEAT)).containsPattern("\"seq\":(3|100),\"ordered\":true");
+            assertThat(send(3, 1, REPEAT)).contains("\"seq\":100,\"ordered\":true");
             assertThat(ask("$JS.API.STREAM.INFO.s", "_R.1", "", "")).contains("\"messages\":1,");
             assertThat(tables(stop())).hasSize(1);
         }

@@ -21,13 +21,17 @@ public final class OlderServers {
                 .orElse(null);
     }
 
-    /** Whether a server is online, or was last known, with a release before 0.5.0. */
-    public static boolean anyKeepsNoProducers(LivePeers peers, Collection<ServerRecord> servers) {
+    /** Whether a server that is online runs a release before 0.5.0. */
+    public static boolean anyOnlineKeepsNoProducers(LivePeers peers) {
+        return peers.online().values().stream()
+                .anyMatch(heartbeat -> !heartbeat.profile().keepsProducers());
+    }
+
+    /** Whether a server may come back with such a release. A catalog that one of them has stored says so of all servers. */
+    public static boolean anyMayKeepNoProducers(LivePeers peers, Collection<ServerRecord> servers) {
         return servers.stream()
-                        .anyMatch(server ->
-                                !server.removed() && !profileOf(peers, server).keepsProducers())
-                || peers.online().values().stream()
-                        .anyMatch(heartbeat -> !heartbeat.profile().keepsProducers());
+                .anyMatch(
+                        server -> !server.removed() && !profileOf(peers, server).keepsProducers());
     }
 
     /** The profile that a server last reported; that of the catalog if it has not been heard since this one started. */

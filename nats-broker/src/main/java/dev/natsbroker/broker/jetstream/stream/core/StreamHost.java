@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -125,9 +126,9 @@ public interface StreamHost {
         return null;
     }
 
-    /** Whether every server that holds the stream, or may get it, remembers producers: releases before 0.5.0 do not. */
-    default boolean allServersKeepProducers() {
-        return true;
+    /** Whether the servers of the cluster remember producers. */
+    default ProducerSupport producerSupport() {
+        return ProducerSupport.COMPLETE;
     }
 
     /** The servers that hold the stream; null without a cluster. */
