@@ -38,7 +38,7 @@ public final class ProducerTable {
     }
 
     public static final int SECRET_BYTES = 32;
-    public static final int PRODUCERS_MAX = 10_000;
+    static final int PRODUCERS_MAX = 10_000;
     static final int RUNS_MAX = 200_000;
 
     private static final byte TABLE = 1;
@@ -89,11 +89,6 @@ public final class ProducerTable {
     /** The secret, not to be changed; empty if there is none. */
     public byte[] secret() {
         return secret;
-    }
-
-    /** How many producers are remembered. */
-    public int size() {
-        return producers.size();
     }
 
     /** Called when a stream starts on the store. */

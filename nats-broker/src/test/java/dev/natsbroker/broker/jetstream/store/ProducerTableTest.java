@@ -83,9 +83,10 @@ class ProducerTableTest {
         store(leader, 1, 2, 1);
         store(leader, 0, 1, 1);
 
-        assertThat(follower.size()).isEqualTo(ProducerTable.PRODUCERS_MAX);
-        assertThat(follower.find(key(2))).isNull();
         assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
+        assertThat(follower.find(key(2))).isNull();
+        assertThat(follower.find(key(1))).isNotNull();
+        assertThat(follower.find(key(3))).isNotNull();
     }
 
     @Test

@@ -279,7 +279,6 @@ class StampedPublishTest {
 
         for (int hour = 0; hour < 26; hour++) {
             assertThat(send(busy.reply(2, 0, REPEAT))).isEqualTo(ordered(3));
-            assertThat(fixture.store().producers().size()).isGreaterThanOrEqualTo(hour <= 24 ? 2 : 1);
             fixture.advance(Duration.ofHours(1));
         }
 
