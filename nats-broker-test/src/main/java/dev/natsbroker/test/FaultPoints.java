@@ -46,6 +46,7 @@ final class FaultPoints {
     private final List<AccountFault> silent = new CopyOnWriteArrayList<>();
     private final List<AccountFault> refused = new CopyOnWriteArrayList<>();
     private final List<LostAcks> lostAcks = new CopyOnWriteArrayList<>();
+    private final AckRuns ackRuns = new AckRuns();
 
     // ---- connections ----
 
@@ -119,6 +120,9 @@ final class FaultPoints {
 
     void loseNoMore(LostAcks acks) {
         lostAcks.remove(acks);
+        if (lostAcks.isEmpty()) {
+            ackRuns.forgetAll();
+        }
     }
 
     JetStreamInterceptor ofJetStream() {
@@ -162,7 +166,12 @@ final class FaultPoints {
 
         @Override
         public void receive(Message message) {
-            Message left = lostAcks.isEmpty() ? message : whatIsLeftOf(message);
+            if (lostAcks.isEmpty()) {
+                receiver.receive(message);
+                return;
+            }
+            ackRuns.published(message);
+            Message left = whatIsLeftOf(message);
             if (left != null) {
                 receiver.receive(left);
             }
@@ -213,7 +222,7 @@ final class FaultPoints {
                 return publisher.publish(message);
             }
             int receivers = 0;
-            for (OutboundMessage single : AckRuns.split(message)) {
+            for (OutboundMessage single : ackRuns.split(message)) {
                 receivers = isLost(account, single) ? 1 : publisher.publish(single);
             }
             return receivers;

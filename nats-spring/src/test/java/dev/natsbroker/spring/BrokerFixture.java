@@ -25,8 +25,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<Channel> channels = new CopyOnWriteArrayList<>();
+    private final Map<Long, Channel> channelsById = new ConcurrentHashMap<>();
     private final @Nullable ManualClock clock;
     private ReservedPort port;
     private Path store;
@@ -115,6 +118,14 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     /** The broker reads nothing more from those who are connected, and so does not answer, until {@link #goOn}. */
     public void beSilent() {
         channels.forEach(channel -> channel.config().setAutoRead(false));
+    }
+
+    /** Closes the socket of a connection at the broker's end. */
+    public void cut(Connection connection) {
+        channelsById
+                .get((long) connection.getServerInfo().getClientId())
+                .close()
+                .syncUninterruptibly();
     }
 
     /** The broker reads again. */
@@ -229,7 +240,10 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
                         .timing(timing -> timing.pingInterval(Duration.ofDays(365)))
                         .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
                         .build())
-                .intercept((channel, client) -> channels.add(channel))
+                .intercept((channel, client) -> {
+                    channels.add(channel);
+                    channelsById.put(client.id(), channel);
+                })
                 .start();
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.StartupMode;
@@ -13,12 +14,15 @@ final class ConnectionAssembly {
     private final NatsConnectionDetails defaultDetails;
     private final @Nullable SslBundles sslBundles;
     private final @Nullable String applicationName;
+    private final NatsScheduler scheduler;
 
     ConnectionAssembly(
             List<NatsOptionsCustomizer> customizers,
             NatsConnectionDetails defaultDetails,
             @Nullable SslBundles sslBundles,
-            @Nullable String applicationName) {
+            @Nullable String applicationName,
+            NatsScheduler scheduler) {
+        this.scheduler = scheduler;
         this.customizers = customizers;
         this.defaultDetails = defaultDetails;
         this.sslBundles = sslBundles;
@@ -48,6 +52,9 @@ final class ConnectionAssembly {
                 properties.getStartupTimeout(),
                 properties.getReconnect().getDelay(),
                 properties.getDrainTimeout());
-        return new DefaultNatsConnectionFactory(name, options::options, settings, options.jetStreamOptions());
+        DefaultNatsConnectionFactory factory =
+                new DefaultNatsConnectionFactory(name, options::options, settings, options.jetStreamOptions());
+        factory.setScheduler(scheduler);
+        return factory;
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.topology.TopologyException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
@@ -7,10 +8,6 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** Suggests an action when startup fails because of a stream, a consumer, or JetStream itself. */
 final class JetStreamFailureAnalyzer extends AbstractFailureAnalyzer<JetStreamException> {
-    private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
-    private static final int NOT_ENABLED = 10076;
-    private static final int STREAM_NOT_FOUND = 10059;
-    private static final int SUBJECTS_OVERLAP = 10065;
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, JetStreamException cause) {
@@ -23,11 +20,11 @@ final class JetStreamFailureAnalyzer extends AbstractFailureAnalyzer<JetStreamEx
             return "Start the server with JetStream (nats-server -js), and allow it for the account of this application."
                     + " In a test, @EmbeddedNats enables it.";
         }
-        if (code == STREAM_NOT_FOUND) {
+        if (code == ErrorCodes.STREAM_NOT_FOUND) {
             return "Create the stream, or declare it: by nats.jetstream.streams.<name>.subjects, or as a bean of type"
                     + " StreamConfiguration.";
         }
-        if (code == SUBJECTS_OVERLAP) {
+        if (code == ErrorCodes.SUBJECTS_OVERLAP) {
             return "A subject belongs to one stream only. Change nats.jetstream.streams.<name>.subjects, or delete or"
                     + " change the stream that already captures it (nats stream subjects).";
         }
@@ -40,8 +37,8 @@ final class JetStreamFailureAnalyzer extends AbstractFailureAnalyzer<JetStreamEx
     }
 
     private static boolean isNotEnabled(JetStreamException failure) {
-        return failure.getErrorCode() == NOT_ENABLED_FOR_ACCOUNT
-                || failure.getErrorCode() == NOT_ENABLED
+        return failure.getErrorCode() == ErrorCodes.NOT_ENABLED_FOR_ACCOUNT
+                || failure.getErrorCode() == ErrorCodes.NOT_ENABLED
                 || String.valueOf(failure.getMessage()).contains("JetStream is not enabled");
     }
 }

@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.autoconfigure.binding.StrictBinding;
+import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.core.ConnectionProxy;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -60,12 +61,14 @@ public final class NatsAutoConfiguration {
             ObjectProvider<NatsOptionsCustomizer> customizers,
             NatsConnectionDetails details,
             ObjectProvider<SslBundles> sslBundles,
+            ObjectProvider<NatsScheduler> scheduler,
             Environment environment) {
         return new ConnectionAssembly(
                 customizers.orderedStream().toList(),
                 details,
                 sslBundles.getIfAvailable(),
-                applicationName(environment));
+                applicationName(environment),
+                scheduler.getIfAvailable(NatsScheduler::system));
     }
 
     private static @Nullable String applicationName(Environment environment) {

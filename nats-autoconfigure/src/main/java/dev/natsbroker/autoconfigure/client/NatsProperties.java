@@ -5,6 +5,7 @@ import dev.natsbroker.spring.topology.Provision;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
@@ -150,8 +151,18 @@ public class NatsProperties extends NatsConnectionProperties {
 
     /** Streams and consumers. */
     public static class JetStream extends JetStreamAddress {
-        /** Time to wait for a stream to acknowledge a publish. */
+        private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(2);
+
+        /** Time to wait for a stream to acknowledge a blocking publish. */
         private Duration publishTimeout = Duration.ofSeconds(5);
+
+        /**
+         * Time for which an asynchronous publish is repeated while its stream or the connection is unavailable. Defaults to 2 minutes, or to the
+         * publish timeout if that is set.
+         */
+        private @Nullable Duration deliveryTimeout;
+
+        private boolean hasPublishTimeout;
 
         /** Provisioning mode for declared streams, buckets and consumers. */
         private Provision provision = Provision.CREATE;
@@ -178,6 +189,21 @@ public class NatsProperties extends NatsConnectionProperties {
 
         public void setPublishTimeout(Duration publishTimeout) {
             this.publishTimeout = publishTimeout;
+            this.hasPublishTimeout = true;
+        }
+
+        public @Nullable Duration getDeliveryTimeout() {
+            return deliveryTimeout;
+        }
+
+        public void setDeliveryTimeout(@Nullable Duration deliveryTimeout) {
+            this.deliveryTimeout = deliveryTimeout;
+        }
+
+        /** Null if the publish timeout also bounds asynchronous publishes, as an application that has set only that one expects. */
+        @Nullable
+        Duration determineDeliveryTimeout() {
+            return deliveryTimeout != null || hasPublishTimeout ? deliveryTimeout : DELIVERY_TIMEOUT;
         }
 
         public Provision getProvision() {

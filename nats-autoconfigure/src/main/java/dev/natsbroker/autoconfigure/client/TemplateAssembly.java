@@ -8,6 +8,7 @@ import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -47,12 +48,17 @@ final class TemplateAssembly {
     }
 
     JetStreamTemplate jetStreamTemplate(NatsConnectionFactory connectionFactory, NatsProperties.JetStream properties) {
-        return new JetStreamTemplate(
+        JetStreamTemplate template = new JetStreamTemplate(
                 connectionFactory,
                 converters,
                 properties.getPublishTimeout(),
                 observations(connectionFactory),
                 replyThreads);
+        Duration deliveryTimeout = properties.determineDeliveryTimeout();
+        if (deliveryTimeout != null) {
+            template.setDeliveryTimeout(deliveryTimeout);
+        }
+        return template;
     }
 
     private SendObservations observations(NatsConnectionFactory connectionFactory) {

@@ -1,5 +1,7 @@
 package dev.natsbroker.autoconfigure.metrics;
 
+import dev.natsbroker.spring.client.PublishCounts;
+import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -53,6 +55,29 @@ final class NatsConnectionMeters implements MeterBinder {
                 "messages",
                 "Messages that were dropped because a subscription was too slow",
                 Statistics::getDroppedCount);
+        if (connection instanceof DefaultNatsConnectionFactory own) {
+            publishes(
+                    registry,
+                    own,
+                    "duplicates",
+                    "Publishes that a stream has dropped for their id at the first attempt",
+                    PublishCounts::duplicates);
+            publishes(registry, own, "repeats", "Publishes to streams that were sent again", PublishCounts::repeats);
+            publishes(registry, own, "failures", "Publishes that no stream has acknowledged", PublishCounts::failures);
+        }
+    }
+
+    private static void publishes(
+            MeterRegistry registry,
+            DefaultNatsConnectionFactory connection,
+            String name,
+            String description,
+            ToLongFunction<PublishCounts> value) {
+        FunctionCounter.builder("nats.client.publish." + name, connection.publishCounts(), value::applyAsLong)
+                .baseUnit("messages")
+                .description(description)
+                .tag("connection", connection.getName())
+                .register(registry);
     }
 
     private static double connected(NatsConnectionFactory connection) {

@@ -20,6 +20,28 @@ final class Ascii {
         return new String(bytes, from, length, ISO_8859_1);
     }
 
+    /** Returns the position after the text. */
+    static int put(byte[] bytes, int at, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            bytes[at + i] = (byte) text.charAt(i);
+        }
+        return at + text.length();
+    }
+
+    /** Returns the position after the number, which must not be negative. */
+    static int putDecimal(byte[] bytes, int at, long number) {
+        int end = at + 1;
+        for (long rest = number / 10; rest > 0; rest /= 10) {
+            end++;
+        }
+        long rest = number;
+        for (int digit = end - 1; digit >= at; digit--) {
+            bytes[digit] = (byte) ('0' + rest % 10);
+            rest /= 10;
+        }
+        return end;
+    }
+
     static boolean isDigit(byte b) {
         return b >= '0' && b <= '9';
     }

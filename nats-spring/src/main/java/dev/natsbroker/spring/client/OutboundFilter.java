@@ -1,60 +1,94 @@
 package dev.natsbroker.spring.client;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * Stands between the client library's writer and a socket, and removes the envelope of each pack of publishes. Only control lines are looked
- * at; a payload is skipped by its size. Owned by the writer, which writes whole operations.
+ * Stands between jnats' writer and a socket, and removes the envelope of each {@link PublishPack}. Only control lines are looked at; a payload is
+ * skipped by its size. Owned by the writer, which writes whole operations.
+ *
+ * <p>It also drops what the {@link Producer} has sent before it knew of this socket. jnats keeps its outgoing queue through a reconnect, and those
+ * messages would overtake the ones that were lost with the former socket. The producer sends them all again.
  */
-public final class OutboundFilter {
+final class OutboundFilter {
     /** Of the envelope. It never leaves the process, so that no subject that an application takes from its input can equal it. */
-    public static final String PACK_SUBJECT = "_PACK." + UUID.randomUUID();
+    static final String PACK_SUBJECT = "_PACK." + UUID.randomUUID();
+    /** Of the message by which the producer says that it knows of this socket. It is not sent either. */
+    static final String BEGIN_SUBJECT = "_BEGIN." + UUID.randomUUID();
+    /** Ends the inbox of a producer, and tells its single messages from all others. */
+    static final String INBOX_MARK = UUID.randomUUID().toString().substring(0, 6);
 
-    private static final byte[] ENVELOPE = (PACK_SUBJECT + ' ').getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] PUB = "PUB ".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] HPUB = "HPUB ".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ENVELOPE = Ascii.bytes(PACK_SUBJECT + ' ');
+    private static final byte[] BEGIN = Ascii.bytes(BEGIN_SUBJECT + ' ');
+    private static final byte[] MARKED_REPLY = Ascii.bytes(INBOX_MARK + ".$");
+    private static final byte[] PUB = Ascii.bytes("PUB ");
+    private static final byte[] HPUB = Ascii.bytes("HPUB ");
     private static final int LINE_END = 2;
 
     /** The socket. */
-    public interface Sink {
+    interface Sink {
         void write(byte[] bytes, int length) throws IOException;
     }
 
     private final Sink sink;
     private byte[] kept = {};
     private int keptLength;
+    private boolean hasBegun;
 
-    public OutboundFilter(Sink sink) {
+    OutboundFilter(Sink sink) {
         this.sink = sink;
     }
 
-    public void write(byte[] bytes, int length) throws IOException {
+    void write(byte[] bytes, int length) throws IOException {
         keptLength = 0;
-        int afterEnvelope = 0;
+        int keepFrom = 0;
         for (int at = 0; at < length; ) {
             int lineEnd = lineEnd(bytes, at, length);
-            boolean hasHeaders = startsWith(bytes, at, lineEnd, HPUB);
+            boolean hasHeaders = Ascii.startsWith(bytes, at, lineEnd, HPUB);
             int next = lineEnd + LINE_END;
-            if (hasHeaders || startsWith(bytes, at, lineEnd, PUB)) {
+            if (hasHeaders || Ascii.startsWith(bytes, at, lineEnd, PUB)) {
+                int subject = at + (hasHeaders ? HPUB : PUB).length;
                 int sizeStart = tokenStart(bytes, lineEnd);
-                if (startsWith(bytes, at + (hasHeaders ? HPUB : PUB).length, lineEnd, ENVELOPE)) {
-                    keep(bytes, afterEnvelope, at);
-                    // An agent that instruments the client library may have added headers.
-                    afterEnvelope = next + (hasHeaders ? number(bytes, tokenStart(bytes, sizeStart - 1)) : 0);
-                }
+                int body = next;
                 next += number(bytes, sizeStart) + LINE_END;
+                if (isDropped(bytes, subject, lineEnd)) {
+                    keep(bytes, keepFrom, at);
+                    keepFrom = next;
+                } else if (Ascii.startsWith(bytes, subject, lineEnd, ENVELOPE)) {
+                    keep(bytes, keepFrom, at);
+                    // An agent that instruments jnats may have added headers.
+                    keepFrom = body + (hasHeaders ? number(bytes, tokenStart(bytes, sizeStart - 1)) : 0);
+                }
             }
             at = next;
         }
-        if (afterEnvelope == 0) {
+        if (keepFrom == 0) {
             sink.write(bytes, length);
         } else {
-            keep(bytes, afterEnvelope, length);
+            keep(bytes, keepFrom, length);
             sink.write(kept, keptLength);
         }
+    }
+
+    private boolean isDropped(byte[] bytes, int subject, int lineEnd) {
+        if (Ascii.startsWith(bytes, subject, lineEnd, BEGIN)) {
+            hasBegun = true;
+            return true;
+        }
+        return !hasBegun
+                && (Ascii.startsWith(bytes, subject, lineEnd, ENVELOPE) || hasMarkedReply(bytes, subject, lineEnd));
+    }
+
+    private static boolean hasMarkedReply(byte[] bytes, int subject, int lineEnd) {
+        int at = subject;
+        while (at < lineEnd && bytes[at] != ' ') {
+            at++;
+        }
+        while (at < lineEnd && !Ascii.startsWith(bytes, at, lineEnd, MARKED_REPLY)) {
+            at++;
+        }
+        return at < lineEnd;
     }
 
     private void keep(byte[] bytes, int from, int to) {
@@ -71,10 +105,6 @@ public final class OutboundFilter {
             at++;
         }
         return at;
-    }
-
-    private static boolean startsWith(byte[] bytes, int from, int to, byte[] prefix) {
-        return to - from >= prefix.length && Arrays.equals(bytes, from, from + prefix.length, prefix, 0, prefix.length);
     }
 
     private static int tokenStart(byte[] bytes, int end) {

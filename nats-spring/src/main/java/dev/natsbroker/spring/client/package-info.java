@@ -26,6 +26,13 @@
  *       <td>{@code PacksTest.shouldTakeAnswersThroughAPackedMessageItself}<td>the same
  *   <tr><td>A pull request is a JSON object, to which a field can be appended.
  *       <td>{@code PacksTest.shouldAcknowledgeABatchWithOneMessage}<td>options for further fields of a pull request
+ *   <tr><td>Its writer hands whole operations to the data port, in the order in which they were published, and each connect has a new port.
+ *       <td>{@code PackingSenderTest.shouldSendAndCountMessagesOfAllSizesInOrder}, {@code ProducerTest.shouldStoreAllInOrderThroughCutConnections}
+ *       <td>publishing in bulk, and an option to discard the outgoing queue at a reconnect
+ *   <tr><td>Its statistics can be counted up, and its headers are serialized with an empty line at the end.
+ *       <td>the same, and {@code PackingSenderTest.shouldAddAnIdToPackedAndSingleMessagesAlike}<td>publishing in bulk
+ *   <tr><td>A clone of a {@code PublishAck} with another sequence is a whole acknowledgement.
+ *       <td>{@code AcknowledgedTest.shouldLookLikeASingleAcknowledgement}<td>a constructor from its fields
  *   <tr><td>The classes in {@code ClientClasses} are those that connecting loads. A missing one only makes the start slower.
  *       <td>{@code ClientLibraryTest.shouldPreloadClassesThatExist}<td>none
  * </table>

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.Producer;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import java.time.Duration;
@@ -22,10 +23,10 @@ final class ConnectionCloser {
         this.drainTimeout = drainTimeout;
     }
 
-    /** Draining ends the subscription for acknowledgements, so the publisher is closed first. */
-    void close(Connection open, OrderedPublisher publisher) {
+    /** Draining ends the subscription for acknowledgements, so the producer is closed first. */
+    void close(Connection open, Producer producer) {
         try {
-            int abandoned = publisher.close(drainTimeout);
+            int abandoned = producer.close(drainTimeout);
             if (abandoned > 0) {
                 log.warn(
                         "NATS connection '{}' is closed although {} publishes were not acknowledged within {} ms",

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +25,7 @@ final class CurrentConnection {
     private final Supplier<Options> options;
     private final Duration retryDelay;
     private final ConnectionEvents events;
-    private final Runnable onConnection;
+    private final Consumer<Connection> onConnection;
     private final ReentrantLock lock = new ReentrantLock();
 
     // guarded by lock
@@ -44,7 +45,7 @@ final class CurrentConnection {
             Supplier<Options> options,
             Duration retryDelay,
             ConnectionEvents events,
-            Runnable onConnection) {
+            Consumer<Connection> onConnection) {
         this.name = name;
         this.options = options;
         this.retryDelay = retryDelay;
@@ -189,7 +190,7 @@ final class CurrentConnection {
                 Connector.closeQuietly(newConnection);
                 throw closed();
             }
-            onConnection.run();
+            onConnection.accept(newConnection);
             connection = newConnection;
         } finally {
             lock.unlock();

@@ -4,10 +4,12 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_COMMIT_HD
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_ID_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_SEQUENCE_HDR;
 
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.PublishOutcome;
+import dev.natsbroker.spring.client.StreamMessage;
+import dev.natsbroker.spring.client.Timeouts;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
-import io.nats.client.Connection;
-import io.nats.client.Message;
 import io.nats.client.NUID;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
@@ -42,7 +44,7 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
 
     @Override
     public AtomicBatch add(String subject, Consumer<StreamMessageSpec> message) {
-        DefaultStreamMessageSpec spec = new DefaultStreamMessageSpec(this, converters, subject, null, timeout);
+        DefaultStreamMessageSpec spec = new DefaultStreamMessageSpec(this, converters, subject, null);
         message.accept(spec);
         messages.add(spec);
         return this;
@@ -62,18 +64,18 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
         committed = true;
         List<OutboundMessage> all =
                 messages.stream().map(DefaultStreamMessageSpec::message).toList();
-        return send(connectionFactory.getConnection(), all, NUID.nextGlobal());
+        return send(StreamSender.producerOf(connectionFactory), all, NUID.nextGlobal());
     }
 
-    private PublishAck send(Connection connection, List<OutboundMessage> all, String id) {
+    private PublishAck send(Producer producer, List<OutboundMessage> all, String id) {
         int last = all.size() - 1;
         for (int i = 0; i < last; i++) {
             Headers headers = headers(all.get(i), id, i + 1);
             if (i == 0) {
-                begin(connection, all.get(i).body(), headers);
+                begin(producer, streamMessage(i, headers, all));
             } else {
                 Requests.publish(
-                        connection,
+                        producer.connection(),
                         messages.get(i).subject(),
                         null,
                         headers,
@@ -81,17 +83,22 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
             }
         }
         Headers headers = headers(all.get(last), id, last + 1).put(NATS_BATCH_COMMIT_HDR, "1");
-        return StreamPublisher.publish(
-                connection, messages.get(last).subject(), headers, all.get(last).body(), timeout);
+        StreamMessage commit = streamMessage(last, headers, all);
+        return PublishFailures.ackOf(producer.publish(commit), commit, producer);
     }
 
-    private void begin(Connection connection, byte[] body, Headers headers) {
-        String subject = messages.get(0).subject();
-        Message answer = StreamPublisher.request(connection, subject, headers, body, timeout);
-        if (answer.getData() != null && answer.getData().length > 0) {
-            StreamPublisher.ackOf(answer, subject);
+    private StreamMessage streamMessage(int index, Headers headers, List<OutboundMessage> all) {
+        return new StreamMessage(
+                messages.get(index).subject(), headers, all.get(index).body(), Timeouts.of(timeout));
+    }
+
+    private static void begin(Producer producer, StreamMessage first) {
+        PublishOutcome outcome = producer.publish(first);
+        if (!(outcome instanceof PublishOutcome.Staged)) {
+            PublishFailures.ackOf(outcome, first, producer);
             throw new JetStreamException(
-                    "Batch to '" + subject + "' was not begun: the server has stored its first message as one of"
+                    "Batch to '" + first.subject()
+                            + "' was not begun: the server has stored its first message as one of"
                             + " its own, so it is older than 2.12 and does not support batches",
                     0,
                     null);

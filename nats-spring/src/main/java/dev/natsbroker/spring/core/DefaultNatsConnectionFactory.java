@@ -1,5 +1,9 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.PublishCounts;
 import dev.natsbroker.spring.event.NatsConnectionEvent;
 import dev.natsbroker.spring.event.NatsSlowConsumerEvent;
 import io.nats.client.Connection;
@@ -13,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationEventPublisher;
@@ -44,7 +49,9 @@ public final class DefaultNatsConnectionFactory
     private final CurrentConnection current;
     private final Executor continuations = new ReplyThreads();
     private final Preparations preparations;
-    private final OrderedPublishers publishers = new OrderedPublishers(this::awaitConnection, true);
+    private final PublishCounts publishCounts;
+    private volatile NatsScheduler scheduler = NatsScheduler.system();
+    private volatile @Nullable Producer producer;
     private volatile boolean running;
     private volatile boolean draining;
 
@@ -70,11 +77,44 @@ public final class DefaultNatsConnectionFactory
         this.settings = settings;
         this.closer = new ConnectionCloser(name, settings.drainTimeout());
         this.preparations = new Preparations(settings.waitTimeout());
-        this.current = new CurrentConnection(name, options, settings.retryDelay(), events, preparations::begin);
+        this.current = new CurrentConnection(name, options, settings.retryDelay(), events, this::adopt);
+        this.publishCounts = new PublishCounts(name);
     }
 
-    OrderedPublishers publishers() {
-        return publishers;
+    /**
+     * Sets the threads and the clock for publishing to streams. It applies to the connections that are made afterwards.
+     *
+     * @since 0.5.0
+     */
+    public void setScheduler(NatsScheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    /**
+     * For the meters.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public PublishCounts publishCounts() {
+        return publishCounts;
+    }
+
+    private void adopt(Connection made) {
+        boolean isFiltered = FilteringDataPort.isUsedBy(made.getOptions());
+        producer = Producers.start(made, new Producer.Settings(jetStreamOptions, scheduler, publishCounts, isFiltered));
+        preparations.begin();
+    }
+
+    /** Waits for the connection, and unlike {@link #getConnection} leaves a pack to fill. */
+    Producer producer() {
+        return producerOf(awaitConnection());
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private Producer producerOf(Connection connection) {
+        Producer latest = producer;
+        return latest != null && latest.connection() == connection ? latest : Producers.of(connection);
     }
 
     private void renew(Connection closed) {
@@ -98,7 +138,10 @@ public final class DefaultNatsConnectionFactory
 
     @Override
     public Connection getConnection() {
-        publishers.flush();
+        Producer latest = producer;
+        if (latest != null) {
+            latest.flush();
+        }
         return awaitConnection();
     }
 
@@ -212,7 +255,7 @@ public final class DefaultNatsConnectionFactory
         Connection open = current.present();
         if (open != null) {
             draining = true;
-            closer.close(open, publishers.on(open));
+            closer.close(open, producerOf(open));
             current.forget();
             draining = false;
         }

@@ -29,7 +29,7 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     private final String subject;
     private final @Nullable String template;
     private @Nullable Headers headers;
-    private Duration timeout;
+    private @Nullable Duration timeout;
     private @Nullable Object payload;
 
     /** Sends the completed message. */
@@ -39,13 +39,11 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
         CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec message);
     }
 
-    DefaultStreamMessageSpec(
-            Sender sender, PayloadConverters converters, String subject, @Nullable String template, Duration timeout) {
+    DefaultStreamMessageSpec(Sender sender, PayloadConverters converters, String subject, @Nullable String template) {
         this.sender = sender;
         this.converters = converters;
         this.subject = SubjectTemplate.requireNoWildcards(subject);
         this.template = template;
-        this.timeout = timeout;
     }
 
     String subject() {
@@ -57,6 +55,8 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
         return template;
     }
 
+    /** Null unless the message has one of its own. */
+    @Nullable
     Duration timeout() {
         return timeout;
     }

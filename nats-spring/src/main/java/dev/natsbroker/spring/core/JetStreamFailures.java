@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -16,26 +17,17 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public final class JetStreamFailures {
     /** {@code err_code} of a stream that does not exist. */
-    public static final int STREAM_NOT_FOUND = 10059;
+    public static final int STREAM_NOT_FOUND = ErrorCodes.STREAM_NOT_FOUND;
 
     /** {@code err_code} of a consumer that does not exist. */
-    public static final int CONSUMER_NOT_FOUND = 10014;
-
-    private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
-    private static final int NOT_ENABLED = 10076;
-    private static final int CLUSTER_NOT_AVAILABLE = 10008;
-
-    /** This constant and the next are status codes, not {@code err_code}s. */
-    private static final int UNAVAILABLE = 503;
-
-    private static final int TOO_MANY_REQUESTS = 429;
+    public static final int CONSUMER_NOT_FOUND = ErrorCodes.CONSUMER_NOT_FOUND;
 
     private JetStreamFailures() {}
 
     /** Creates the exception for a rejected request; {@code what} starts its message. */
     public static JetStreamException refused(String what, JetStreamApiException e) {
         int code = e.getApiErrorCode();
-        if (isNotEnabled(code)) {
+        if (ErrorCodes.isNotEnabled(code)) {
             return new JetStreamNotEnabledException(
                     what + " failed: JetStream is not enabled for this account; enable it there", code, e);
         }
@@ -60,16 +52,9 @@ public final class JetStreamFailures {
     public static boolean isTemporary(NatsException failure) {
         if (failure instanceof JetStreamException refused
                 && failure.getCause() instanceof JetStreamApiException refusal) {
-            return !(failure instanceof JetStreamNotEnabledException)
-                    && (refused.getErrorCode() == CLUSTER_NOT_AVAILABLE
-                            || refusal.getErrorCode() == UNAVAILABLE
-                            || refusal.getErrorCode() == TOO_MANY_REQUESTS);
+            return ErrorCodes.isTemporary(refusal.getErrorCode(), refused.getErrorCode());
         }
         return failure instanceof NatsConnectionException || failure instanceof NatsTimeoutException;
-    }
-
-    static boolean isNotEnabled(int errorCode) {
-        return errorCode == NOT_ENABLED_FOR_ACCOUNT || errorCode == NOT_ENABLED;
     }
 
     /** The server of the connection need not have JetStream itself if the requests go to another domain. */

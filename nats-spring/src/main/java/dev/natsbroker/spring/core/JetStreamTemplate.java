@@ -3,22 +3,16 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.SinglePull;
-import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
-import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
-import io.micrometer.observation.Observation;
 import io.nats.client.BaseConsumeOptions;
-import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.PullRequestOptions;
 import io.nats.client.api.PublishAck;
-import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +24,17 @@ import org.jspecify.annotations.Nullable;
  */
 public class JetStreamTemplate implements JetStreamOperations {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_DELIVERY_TIMEOUT = Duration.ofMinutes(2);
 
     private final NatsConnectionFactory connectionFactory;
     private final PayloadConverters converters;
     private final Duration timeout;
-    private final SendObservations observations;
-    private final Executor continuations;
-    private final OrderedPublishers publishers;
-    private final DefaultStreamMessageSpec.Sender sender = new ObservedSender();
+    private final StreamSender sender;
 
-    /** Creates a template with a 5 s timeout for publish acknowledgements and no observations. */
+    /** Creates a template with a timeout of 5 s for blocking publishes and two minutes for asynchronous ones, and no observations. */
     public JetStreamTemplate(NatsConnectionFactory connectionFactory, PayloadConverters converters) {
         this(connectionFactory, converters, DEFAULT_TIMEOUT, SendObservations.NONE);
+        sender.deliveryTimeout(DEFAULT_DELIVERY_TIMEOUT);
     }
 
     /** Creates a template with the given {@code timeout} for publish acknowledgements. */
@@ -63,9 +56,21 @@ public class JetStreamTemplate implements JetStreamOperations {
         this.connectionFactory = connectionFactory;
         this.converters = converters;
         this.timeout = timeout;
-        this.observations = observations;
-        this.continuations = continuations;
-        this.publishers = OrderedPublishers.of(connectionFactory);
+        this.sender = new StreamSender(connectionFactory, timeout, observations, continuations);
+    }
+
+    /**
+     * Sets how long an asynchronous publish is repeated while its stream or the connection is unavailable, unless it has a
+     * {@linkplain StreamMessageSpec#timeout timeout of its own}. The default is two minutes, or else the timeout given to the constructor.
+     *
+     * @since 0.5.0
+     */
+    public void setDeliveryTimeout(Duration deliveryTimeout) {
+        if (deliveryTimeout.isNegative() || deliveryTimeout.isZero()) {
+            throw new IllegalArgumentException(
+                    "The delivery timeout is " + deliveryTimeout + ", but must be more than 0");
+        }
+        sender.deliveryTimeout(deliveryTimeout);
     }
 
     @Override
@@ -84,7 +89,7 @@ public class JetStreamTemplate implements JetStreamOperations {
     }
 
     private StreamMessageSpec spec(String subject, @Nullable String template) {
-        return new DefaultStreamMessageSpec(sender, converters, subject, template, timeout);
+        return new DefaultStreamMessageSpec(sender, converters, subject, template);
     }
 
     @Override
@@ -151,63 +156,6 @@ public class JetStreamTemplate implements JetStreamOperations {
             throw new NatsException("Interrupted", e);
         } catch (Exception e) {
             throw new JetStreamException("JetStream request failed: " + e.getMessage(), 0, e);
-        }
-    }
-
-    /** Sends one message, within an observation if observations are enabled. */
-    private final class ObservedSender implements DefaultStreamMessageSpec.Sender {
-        @Override
-        public PublishAck send(DefaultStreamMessageSpec spec) {
-            OutboundMessage message = spec.message();
-            if (!observations.selectsMessage()) {
-                return publish(spec, message.headers(), message.body());
-            }
-            Headers traced = ownHeaders(message);
-            return Objects.requireNonNull(
-                    observation(spec, traced).observe(() -> publish(spec, traced, message.body())));
-        }
-
-        private PublishAck publish(DefaultStreamMessageSpec spec, @Nullable Headers headers, byte[] body) {
-            return StreamPublisher.publish(connection(), spec.subject(), headers, body, spec.timeout());
-        }
-
-        @Override
-        public CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec spec) {
-            OutboundMessage message = spec.message();
-            if (!observations.selectsMessage()) {
-                return publishAsync(spec, message.headers(), message.body());
-            }
-            Headers traced = ownHeaders(message);
-            Observation observation = observation(spec, traced).start();
-            return publishAsync(spec, traced, message.body()).whenComplete((ack, failure) -> {
-                if (failure != null) {
-                    observation.error(failure);
-                }
-                observation.stop();
-            });
-        }
-
-        private CompletableFuture<PublishAck> publishAsync(
-                DefaultStreamMessageSpec spec, @Nullable Headers headers, byte[] body) {
-            try {
-                return publishers
-                        .current()
-                        .publish(StreamMessage.of(spec.subject(), headers, body, spec.timeout(), continuations));
-            } catch (NatsException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        }
-
-        private Connection connection() {
-            return connectionFactory.getConnection();
-        }
-
-        private Observation observation(DefaultStreamMessageSpec spec, Headers traced) {
-            return observations.of(NatsObservation.PUBLISH, spec.subject(), spec.template(), traced);
-        }
-
-        private static Headers ownHeaders(OutboundMessage message) {
-            return message.headers() == null ? new Headers() : new Headers(message.headers());
         }
     }
 }

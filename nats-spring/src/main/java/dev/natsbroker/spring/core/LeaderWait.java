@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.client.JetStreamApi;
+import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.Retries;
 import io.nats.client.Connection;
 import java.time.Duration;
 import org.apiguardian.api.API;
@@ -14,11 +16,9 @@ import org.springframework.util.StringUtils;
  */
 @API(status = API.Status.INTERNAL)
 public final class LeaderWait {
-    /** ADR-22. */
-    static final Duration PAUSE = Duration.ofMillis(250);
-
     private final Connection connection;
-    private final long deadline;
+    private final Duration timeout;
+    private final Retries pauses;
     private int retriesLeft;
 
     /**
@@ -28,12 +28,13 @@ public final class LeaderWait {
      */
     public LeaderWait(Connection connection, Duration timeout, int retries) {
         this.connection = connection;
-        this.deadline = System.nanoTime() + timeout.toNanos();
+        this.timeout = timeout;
+        this.pauses = new Retries(Retries.STEADY, Producers.schedulerOf(connection));
         this.retriesLeft = retries;
     }
 
-    Duration timeLeft() {
-        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+    private Duration timeLeft() {
+        return timeout.minus(pauses.elapsed());
     }
 
     /** Counts a failed attempt; returns whether to retry. */
@@ -43,11 +44,11 @@ public final class LeaderWait {
         }
         if (retriesLeft > 0) {
             retriesLeft--;
-            return timeLeft().compareTo(PAUSE) > 0;
+            return timeLeft().compareTo(Retries.PAUSE) > 0;
         }
         // The last attempt needs time for its response: a timeout would turn a definite "not stored" into an unknown
         // outcome.
-        return isClustered(connection) && timeLeft().compareTo(PAUSE.multipliedBy(2)) > 0;
+        return isClustered(connection) && timeLeft().compareTo(Retries.PAUSE.multipliedBy(2)) > 0;
     }
 
     /** Waits for the next attempt; returns false if no retry is left, or the thread was interrupted. */
@@ -56,15 +57,14 @@ public final class LeaderWait {
             return false;
         }
         try {
-            Thread.sleep(PAUSE.toMillis());
-            return true;
+            return pauses.awaitNext();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
     }
 
-    static boolean isClustered(Connection connection) {
+    private static boolean isClustered(Connection connection) {
         // Of another domain nothing is known.
         return StringUtils.hasLength(connection.getServerInfo().getCluster())
                 || !JetStreamApi.optionsOf(connection).isDefaultPrefix();

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.UnboundedExecutor;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
-public final class ReplyThreads implements Executor {
+public final class ReplyThreads implements UnboundedExecutor {
     private static final Logger log = LoggerFactory.getLogger(ReplyThreads.class);
     private static final int USUAL = Math.max(4, Runtime.getRuntime().availableProcessors());
     private static final long STALL_MILLIS = 10;

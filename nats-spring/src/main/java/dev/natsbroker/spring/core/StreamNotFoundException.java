@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +11,11 @@ import org.jspecify.annotations.Nullable;
 public class StreamNotFoundException extends JetStreamException {
     private static final long serialVersionUID = 1L;
 
-    private static final int STREAM_NOT_FOUND = 10059;
-
     private final String stream;
 
     /** Creates an exception with the given message. */
     public StreamNotFoundException(String message, String stream, @Nullable Throwable cause) {
-        super(message, STREAM_NOT_FOUND, cause);
+        super(message, ErrorCodes.STREAM_NOT_FOUND, cause);
         this.stream = stream;
     }
 

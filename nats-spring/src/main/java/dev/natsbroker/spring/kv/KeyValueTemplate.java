@@ -2,6 +2,7 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.LeaderWait;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -32,8 +33,6 @@ import org.springframework.util.backoff.ExponentialBackOff;
  * @since 0.1.0
  */
 public final class KeyValueTemplate implements KeyValueOperations {
-    private static final int BUCKET_EXISTS = 10058;
-    private static final int NOT_AVAILABLE = 10008;
     private static final Duration CREATION_PATIENCE = Duration.ofSeconds(10);
     private static final int DEFAULT_UPDATE_RETRIES = 20;
 
@@ -106,7 +105,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
         try {
             return management.create(configuration);
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() != BUCKET_EXISTS) {
+            if (e.getApiErrorCode() != ErrorCodes.STREAM_NAME_IN_USE) {
                 throw e;
             }
             return management.update(configuration);
@@ -130,10 +129,10 @@ public final class KeyValueTemplate implements KeyValueOperations {
                 DefaultReplicas.create(connection, target.options(), configuration.getBackingConfig());
                 return true;
             } catch (JetStreamApiException e) {
-                if (e.getApiErrorCode() == BUCKET_EXISTS) {
+                if (e.getApiErrorCode() == ErrorCodes.STREAM_NAME_IN_USE) {
                     return false;
                 }
-                if (e.getApiErrorCode() != NOT_AVAILABLE || !wait.awaitRetry()) {
+                if (e.getApiErrorCode() != ErrorCodes.CLUSTER_NOT_AVAILABLE || !wait.awaitRetry()) {
                     throw e;
                 }
             } catch (IOException e) {

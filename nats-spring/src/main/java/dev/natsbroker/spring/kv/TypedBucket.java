@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.kv;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.JetStreamApiException;
@@ -19,8 +20,6 @@ import org.springframework.util.Assert;
 
 /** A bucket whose values go through the converters. Immutable. */
 final class TypedBucket<T> implements KeyValueBucket<T> {
-    private static final int WRONG_LAST_SEQUENCE = 10071;
-    private static final int WRONG_LAST_SEQUENCE_CONSTANT = 10164;
     private static final Pattern LAST_SEQUENCE = Pattern.compile("wrong last sequence: (\\d+)");
     private static final byte[] EMPTY = {};
 
@@ -294,7 +293,8 @@ final class TypedBucket<T> implements KeyValueBucket<T> {
     }
 
     private static boolean isWrongSequence(JetStreamException e) {
-        return e.getErrorCode() == WRONG_LAST_SEQUENCE || e.getErrorCode() == WRONG_LAST_SEQUENCE_CONSTANT;
+        return e.getErrorCode() == ErrorCodes.WRONG_LAST_SEQUENCE
+                || e.getErrorCode() == ErrorCodes.WRONG_LAST_SEQUENCE_FOR_NOW;
     }
 
     private static long actual(JetStreamException e) {

@@ -1,15 +1,10 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.client.Flushes;
 import io.nats.client.Connection;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 
 /**
@@ -20,8 +15,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class RoundTrips {
-    private static final Map<Connection, Lock> LOCKS = Collections.synchronizedMap(new WeakHashMap<>());
-
     private RoundTrips() {}
 
     /**
@@ -31,12 +24,7 @@ public final class RoundTrips {
      *     the connection is closed
      */
     public static void flush(Connection connection, Duration limit) throws InterruptedException, TimeoutException {
-        Lock turn = awaitTurn(connection, limit);
-        try {
-            connection.flush(limit);
-        } finally {
-            turn.unlock();
-        }
+        Flushes.flush(connection, limit);
     }
 
     /**
@@ -46,20 +34,6 @@ public final class RoundTrips {
      * @throws Exception any exception of the call
      */
     public static <T> T inTurn(Connection connection, Duration limit, Callable<T> call) throws Exception {
-        Lock turn = awaitTurn(connection, limit);
-        try {
-            return call.call();
-        } finally {
-            turn.unlock();
-        }
-    }
-
-    private static Lock awaitTurn(Connection connection, Duration limit) throws InterruptedException, TimeoutException {
-        Lock turn = LOCKS.computeIfAbsent(connection, ignored -> new ReentrantLock());
-        if (!turn.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new TimeoutException(
-                    "Other flushes have been waiting for the server for longer than " + limit.toMillis() + " ms");
-        }
-        return turn;
+        return Flushes.inTurn(connection, limit, call);
     }
 }

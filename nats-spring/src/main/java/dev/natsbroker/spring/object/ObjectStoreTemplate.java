@@ -3,6 +3,7 @@ package dev.natsbroker.spring.object;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.InvalidNameException;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectStoreTemplate implements ObjectStoreOperations {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9_-]+");
     private static final String KIND = "object store";
-    private static final int STREAM_EXISTS = 10058;
 
     private final NatsConnectionFactory connections;
     private final ObjectStoreOptions options;
@@ -59,7 +59,7 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
         try {
             return target.connection().objectStoreManagement(options).create(configuration);
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() != STREAM_EXISTS) {
+            if (e.getApiErrorCode() != ErrorCodes.STREAM_NAME_IN_USE) {
                 throw e;
             }
             JetStreamManagement management = target.connection().jetStreamManagement(target.options());

@@ -18,8 +18,8 @@ record Batch(List<Long> ids, OptionalLong nextKeyHash) {
     static final int MAX_ROWS = 500;
     static final int MAX_BYTES = 8 * 1024 * 1024;
 
-    /** Chooses from up to {@link #MAX_ROWS} entries in the order of key and id. */
-    static Batch of(List<Entry> entries) {
+    /** Chooses from up to {@code limit} entries in the order of key and id. */
+    static Batch of(List<Entry> entries, int limit) {
         List<Long> ids = new ArrayList<>();
         long bytes = 0;
         Entry held = null;
@@ -32,13 +32,17 @@ record Batch(List<Long> ids, OptionalLong nextKeyHash) {
                 bytes += entry.bytes();
             }
             if (bytes >= MAX_BYTES) {
-                return new Batch(ids, keyAfter(entry));
+                return new Batch(ids, keyAfter(entry.keyHash()));
             }
         }
-        return new Batch(ids, entries.size() < MAX_ROWS ? OptionalLong.empty() : keyAfter(entries.get(MAX_ROWS - 1)));
+        return new Batch(
+                ids,
+                entries.size() < limit
+                        ? OptionalLong.empty()
+                        : keyAfter(entries.get(limit - 1).keyHash()));
     }
 
-    private static OptionalLong keyAfter(Entry entry) {
-        return entry.keyHash() == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(entry.keyHash() + 1);
+    static OptionalLong keyAfter(long keyHash) {
+        return keyHash == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(keyHash + 1);
     }
 }

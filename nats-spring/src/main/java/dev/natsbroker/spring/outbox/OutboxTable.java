@@ -39,11 +39,12 @@ final class OutboxTable {
                         text.length() + message.getData().length);
     }
 
-    /** The rows of the keys from {@code firstKeyHash} on, each key from its oldest row. */
-    List<Entry> entries(long firstKeyHash, int limit) {
+    /** The rows of the keys in a range, each key from its oldest row. */
+    List<Entry> entries(long firstKeyHash, long lastKeyHash, int limit) {
         return database.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now()
-                        + " FROM nats_outbox WHERE key_hash >= " + firstKeyHash + " ORDER BY key_hash, id LIMIT "
+                        + " FROM nats_outbox WHERE key_hash BETWEEN " + firstKeyHash + " AND " + lastKeyHash
+                        + " ORDER BY key_hash, id LIMIT "
                         + limit,
                 (row, number) -> new Entry(row.getLong(1), row.getLong(2), row.getInt(3), row.getBoolean(4))));
     }

@@ -13,6 +13,9 @@ sealed interface Outcome {
     /** There is no response yet, and none will be awaited after {@code timeout}. */
     record Pending(long id, Duration timeout) implements Outcome {}
 
+    /** It was not stored, because an earlier row of its key has failed. */
+    record Skipped(long id) implements Outcome {}
+
     /** The message may or may not be stored, and another attempt may succeed. */
     record Failed(long id, String subject, String reason, Duration retryDelay) implements Outcome {}
 

@@ -1,11 +1,12 @@
 package dev.natsbroker.spring.outbox;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -22,7 +23,9 @@ final class Outcomes {
     private final OutboxTable table;
     private final Wakeup wakeup;
     private final Queue<Outcome> unwritten = new ConcurrentLinkedQueue<>();
-    private final Set<CompletableFuture<?>> late = ConcurrentHashMap.newKeySet();
+    /** By the hashes of their keys. */
+    private final Map<Long, CompletableFuture<Void>> late = new HashMap<>();
+
     private long nextWarning = System.nanoTime();
 
     Outcomes(OutboxTable table, Wakeup wakeup) {
@@ -34,23 +37,29 @@ final class Outcomes {
         unwritten.add(outcome);
     }
 
-    void addLater(CompletableFuture<Outcome> outcome) {
-        CompletableFuture<Void> added = outcome.thenAccept(this::add);
-        late.add(added);
-        added.thenRun(() -> {
-            late.remove(added);
-            wakeup.signal();
-        });
+    void addLater(long keyHash, List<CompletableFuture<Outcome>> outcomes) {
+        CompletableFuture<Void> added = CompletableFuture.allOf(
+                outcomes.stream().map(outcome -> outcome.thenAccept(this::add)).toArray(CompletableFuture<?>[]::new));
+        late.put(keyHash, added);
+        added.thenRun(wakeup::signal);
+    }
+
+    /** Whether the table has yet to show what became of some rows of the key. */
+    boolean isLate(long keyHash) {
+        return late.containsKey(keyHash);
     }
 
     void awaitLate(Duration limit) {
-        CompletableFuture.allOf(late.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(late.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> true)
                 .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
     }
 
     void write() {
+        List<Long> ended = late.keySet().stream()
+                .filter(keyHash -> Objects.requireNonNull(late.get(keyHash)).isDone())
+                .toList();
         List<Outcome> all = List.copyOf(unwritten);
         List<Outcome.Failed> failed = only(Outcome.Failed.class, all);
         List<Outcome.Rejected> rejected = only(Outcome.Rejected.class, all);
@@ -59,6 +68,7 @@ final class Outcomes {
         table.postpone(failed);
         table.park(rejected);
         all.forEach(written -> unwritten.remove());
+        ended.forEach(late::remove);
         logFailed(failed);
         rejected.forEach(Outcomes::logParked);
     }

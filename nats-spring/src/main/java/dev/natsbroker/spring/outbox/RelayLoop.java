@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
 import java.time.Duration;
@@ -23,8 +25,11 @@ final class RelayLoop implements Runnable {
     private final RelaySettings settings;
     private final TraceScope traces;
     private final Outcomes outcomes;
+    private final Backlogs backlogs;
     private volatile boolean isStopped;
     private boolean isFailing;
+    /** Whether the last batch was read in vain, for lack of the connection or the lease. */
+    private boolean wasRefused;
 
     RelayLoop(
             OutboxTable table,
@@ -40,6 +45,7 @@ final class RelayLoop implements Runnable {
         this.settings = settings;
         this.traces = traces;
         this.outcomes = new Outcomes(table, wakeup);
+        this.backlogs = new Backlogs(table, outcomes::isLate);
     }
 
     @Override
@@ -84,14 +90,18 @@ final class RelayLoop implements Runnable {
     /** Gives each key a turn; returns whether any row was due, and could be attempted. */
     private boolean pass() throws InterruptedException {
         outcomes.write();
+        if (wasRefused && (backlogs.isEmpty() || !mayPublish())) {
+            return false;
+        }
         boolean hasWorked = false;
         OptionalLong next = OptionalLong.of(Long.MIN_VALUE);
         while (next.isPresent()) {
-            Batch batch = Batch.of(table.entries(next.getAsLong(), Batch.MAX_ROWS));
+            Batch batch = backlogs.from(next.getAsLong());
             if (!batch.ids().isEmpty()) {
-                if (!publish(batch)) {
+                if (!mayPublish()) {
                     return false;
                 }
+                publish(batch);
                 hasWorked = true;
             }
             next = isStopped && hasWorked ? OptionalLong.empty() : batch.nextKeyHash();
@@ -99,21 +109,28 @@ final class RelayLoop implements Runnable {
         return hasWorked;
     }
 
-    private boolean publish(Batch batch) throws InterruptedException {
+    private boolean mayPublish() throws InterruptedException {
+        wasRefused = true;
         if (connections.getStatus() != Connection.Status.CONNECTED) {
             if (connections.isUnused()) {
                 connections.whenConnected().thenRun(wakeup::signal);
             }
             return false;
         }
-        RowPublisher publisher = new RowPublisher(connections.getConnection(), settings.publishTimeout(), traces);
+        connections.getConnection(); // waits for the declared streams, which must not use up the lease
         if (!lease.acquire()) {
             Thread.sleep(AFTER_REFUSAL.toMillis());
             return false;
         }
+        wasRefused = false;
+        return true;
+    }
+
+    private void publish(Batch batch) throws InterruptedException {
+        Producer producer = Producers.of(connections.getConnection(), connections.getJetStreamOptions());
+        RowPublisher publisher = new RowPublisher(producer, settings.publishTimeout(), traces);
         new Round(table.load(batch.ids()), publisher, outcomes, lease::isValid).run();
         outcomes.write();
-        return true;
     }
 
     /** Publishes one more batch, for the application's last commits, and leaves the rest to another instance or the next start. */

@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.client.KeyChain;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,66 +14,87 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Publishes one batch: all keys at once, and a row only when the one before it in its key is stored. Owned by the relay's thread.
+ * Publishes one batch: all keys at once, and the rows of a key so that none can be stored before its predecessor. A stream that checks the order
+ * gets them all together, and any other one at a time. Owned by the relay's thread.
  *
  * <p>That rule alone keeps the order, whatever other relays do: a row's first copy is stored after that of its predecessor, and later copies
  * have the same message id.
  */
 final class Round {
-    /** After this time no key continues, so that a busy key does not delay the next batch. */
-    private static final Duration SENDING = Duration.ofMillis(50);
+    /** After this time no key continues, so that one that needs a round trip for each row does not delay the next batch for long. */
+    private static final Duration SENDING = Duration.ofSeconds(1);
+    /** The round ends after this time without a response. Those that come later still count, and until then only their keys wait. */
+    private static final Duration SILENCE = Duration.ofMillis(150);
 
-    /** After this time the round ends. Responses that come later still count, and until then only their keys wait. */
-    private static final Duration WAITING = Duration.ofMillis(150);
+    private record Attempt(Key key, OutboxRow row, CompletableFuture<Outcome> outcome) {}
 
-    private record Attempt(OutboxRow row, CompletableFuture<Outcome> outcome) {}
+    private static final class Key {
+        final KeyChain chain = new KeyChain();
+        final Queue<OutboxRow> unsent = new ArrayDeque<>();
+        final Map<Long, Attempt> inFlight = new LinkedHashMap<>();
+    }
 
     private final RowPublisher publisher;
     private final Outcomes outcomes;
     private final BooleanSupplier hasLease;
-    private final Map<Long, Queue<OutboxRow>> unsent = new LinkedHashMap<>();
-    private final Map<Long, Attempt> inFlight = new HashMap<>();
+    private final Map<Long, Key> keys = new LinkedHashMap<>();
     private final BlockingQueue<Attempt> answered = new LinkedBlockingQueue<>();
+    private int inFlight;
 
     Round(List<OutboxRow> rows, RowPublisher publisher, Outcomes outcomes, BooleanSupplier hasLease) {
         this.publisher = publisher;
         this.outcomes = outcomes;
         this.hasLease = hasLease;
         for (OutboxRow row : rows) {
-            unsent.computeIfAbsent(row.keyHash(), key -> new ArrayDeque<>()).add(row);
+            keys.computeIfAbsent(row.keyHash(), hash -> new Key()).unsent.add(row);
         }
     }
 
     void run() throws InterruptedException {
-        unsent.keySet().forEach(this::sendNext);
+        keys.values().forEach(this::send);
         long start = System.nanoTime();
-        while (!inFlight.isEmpty()) {
-            Attempt attempt = answered.poll(start + WAITING.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        while (inFlight > 0) {
+            Attempt attempt = answered.poll(SILENCE.toNanos(), TimeUnit.NANOSECONDS);
             if (attempt == null) {
                 break;
             }
-            long key = attempt.row().keyHash();
+            Key key = attempt.key();
             Outcome outcome = attempt.outcome().join();
-            inFlight.remove(key);
+            key.inFlight.remove(attempt.row().id());
+            inFlight--;
             outcomes.add(outcome);
-            if (outcome instanceof Outcome.Stored && System.nanoTime() - start < SENDING.toNanos()) {
-                sendNext(key);
+            if (!(outcome instanceof Outcome.Stored) || System.nanoTime() - start >= SENDING.toNanos()) {
+                key.unsent.clear();
+            } else if (key.inFlight.isEmpty()) {
+                send(key);
             }
         }
-        for (Attempt attempt : inFlight.values()) {
-            outcomes.add(publisher.pending(attempt.row()));
-            outcomes.addLater(attempt.outcome());
+        keys.forEach(this::leaveForLater);
+    }
+
+    /** Without the lease a row may have been published so long ago that its stream has forgotten the id. */
+    private void send(Key key) {
+        while (!key.unsent.isEmpty() && hasLease.getAsBoolean()) {
+            OutboxRow row = key.unsent.element();
+            CompletableFuture<Outcome> outcome = publisher.publish(row, key.chain, key.inFlight.isEmpty());
+            if (outcome == null) {
+                return;
+            }
+            Attempt attempt = new Attempt(key, key.unsent.remove(), outcome);
+            key.inFlight.put(row.id(), attempt);
+            inFlight++;
+            outcome.thenRun(() -> answered.add(attempt));
+            if (outcome.isDone() && !(outcome.join() instanceof Outcome.Stored)) {
+                return;
+            }
         }
     }
 
-    /** Without the lease the row may have been published so long ago that its stream has forgotten the id. */
-    private void sendNext(long key) {
-        Queue<OutboxRow> rows = unsent.get(key);
-        OutboxRow row = rows == null ? null : rows.poll();
-        if (row != null && hasLease.getAsBoolean()) {
-            Attempt attempt = new Attempt(row, publisher.publish(row));
-            inFlight.put(key, attempt);
-            attempt.outcome().thenRun(() -> answered.add(attempt));
+    private void leaveForLater(long hash, Key key) {
+        List<Attempt> open = List.copyOf(key.inFlight.values());
+        if (!open.isEmpty()) {
+            outcomes.add(publisher.pending(open.get(0).row()));
+            outcomes.addLater(hash, open.stream().map(Attempt::outcome).toList());
         }
     }
 }

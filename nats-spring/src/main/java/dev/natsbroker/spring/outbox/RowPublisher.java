@@ -1,90 +1,91 @@
 package dev.natsbroker.spring.outbox;
 
-import dev.natsbroker.spring.support.OutboundMessage;
-import dev.natsbroker.spring.support.PayloadTooLargeException;
-import io.nats.client.Connection;
-import io.nats.client.JetStreamApiException;
-import io.nats.client.Message;
-import io.nats.client.api.PublishAck;
+import dev.natsbroker.spring.client.KeyChain;
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.PublishFailure;
+import dev.natsbroker.spring.client.PublishFailure.Cause;
+import dev.natsbroker.spring.client.PublishFailure.Verdict;
+import dev.natsbroker.spring.client.PublishOutcome;
+import dev.natsbroker.spring.client.StreamMessage;
+import dev.natsbroker.spring.client.Timeouts;
 import io.nats.client.impl.Headers;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.backoff.BackOff;
+import org.springframework.util.backoff.BackOffExecution;
+import org.springframework.util.backoff.ExponentialBackOff;
 
-/** Makes one attempt to publish a row. It uses no template, which would retry, and replace the stored trace headers. Thread-safe. */
+/** Publishes rows through the connection's producer. It uses no template, which would replace the stored trace headers. Thread-safe. */
 final class RowPublisher {
-    private static final Duration FIRST_RETRY = Duration.ofMillis(250);
+    private static final BackOff RETRIES = retries();
+    /** The delay has reached its maximum by then. */
+    private static final int ATTEMPTS_COUNTED = 10;
 
-    /** Makes 8 s, so that many attempts fit into a stream's duplicate window. */
-    private static final int MAX_DOUBLINGS = 5;
-
-    private static final int BAD_REQUEST = 400;
-
-    /** {@code err_code}s of a bad request that can pass: the account is full; an expected sequence cannot be checked yet. */
-    private static final Set<Integer> TEMPORARY = Set.of(10002, 10164);
-
-    /** {@code err_code} of a rollup that the stream does not allow, which has the status of a server error. */
-    private static final int ROLLUP_FAILED = 10111;
-
-    private final Connection connection;
+    private final Producer producer;
     private final Duration timeout;
     private final TraceScope traces;
 
-    RowPublisher(Connection connection, Duration timeout, TraceScope traces) {
-        this.traces = traces;
-        this.connection = connection;
+    RowPublisher(Producer producer, Duration timeout, TraceScope traces) {
+        this.producer = producer;
         this.timeout = timeout;
+        this.traces = traces;
     }
 
-    /** The future completes within the timeout, and never exceptionally. */
-    CompletableFuture<Outcome> publish(OutboxRow row) {
+    /** At most 8 s, so that many attempts fit into a stream's duplicate window. */
+    private static BackOff retries() {
+        ExponentialBackOff delays = new ExponentialBackOff(250, 2);
+        delays.setMaxInterval(8_000);
+        return delays;
+    }
+
+    /**
+     * Publishes the next row of a key. The future completes within the timeout, and never exceptionally.
+     *
+     * @return null if the row has to wait for the outcomes of the earlier ones
+     */
+    @Nullable
+    CompletableFuture<Outcome> publish(OutboxRow row, KeyChain chain, boolean isFirst) {
+        Headers headers;
         try {
-            Headers headers = Columns.headers(row.headers());
-            OutboundMessage.requireFits(connection, row.subject(), headers, row.payload());
-            return traces.within(
-                            headers,
-                            () -> connection.requestWithTimeout(row.subject(), headers, row.payload(), timeout))
-                    .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                    .handle((reply, failure) -> failure == null ? answered(row, reply) : unanswered(row, failure));
-        } catch (IllegalArgumentException | PayloadTooLargeException e) {
-            return CompletableFuture.completedFuture(
-                    new Outcome.Rejected(row.id(), row.subject(), String.valueOf(e.getMessage())));
-        } catch (IllegalStateException e) {
-            return CompletableFuture.completedFuture(failed(row, "not sent: " + e.getMessage()));
+            headers = Columns.headers(row.headers());
+        } catch (IllegalArgumentException e) {
+            String reason = String.valueOf(e.getMessage());
+            return isFirst
+                    ? CompletableFuture.completedFuture(new Outcome.Rejected(row.id(), row.subject(), reason))
+                    : null;
         }
+        StreamMessage message =
+                new StreamMessage(row.subject(), headers, row.payload(), Timeouts.of(timeout), row.attempts() > 0);
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        boolean isTaken = traces.within(
+                headers,
+                () -> producer.publishNext(chain, message, result -> outcome.complete(outcomeOf(row, result))));
+        return isTaken ? outcome : null;
     }
 
-    private static Outcome answered(OutboxRow row, Message reply) {
-        try {
-            PublishAck unused = new PublishAck(reply);
+    private static Outcome outcomeOf(OutboxRow row, PublishOutcome result) {
+        if (result instanceof PublishOutcome.Stored) {
             return new Outcome.Stored(row.id());
-        } catch (JetStreamApiException e) {
-            String reason = e.getErrorDescription() + " (err_code " + e.getApiErrorCode() + ")";
-            return isFinal(e) ? new Outcome.Rejected(row.id(), row.subject(), reason) : failed(row, reason);
-        } catch (IOException | RuntimeException e) {
-            return failed(row, "answered, but not by a stream; another client is subscribed to the subject");
         }
+        if (!(result instanceof PublishFailure failure)) {
+            return new Outcome.Rejected(
+                    row.id(), row.subject(), "it has the headers of an atomic batch, which an outbox cannot send");
+        }
+        if (failure.cause() == Cause.BEHIND_FAILURE) {
+            return new Outcome.Skipped(row.id());
+        }
+        return failure.verdict() == Verdict.REFUSED
+                ? new Outcome.Rejected(row.id(), row.subject(), failure.why())
+                : new Outcome.Failed(row.id(), row.subject(), failure.why(), delayAfter(row.attempts()));
     }
 
-    private static boolean isFinal(JetStreamApiException e) {
-        return e.getApiErrorCode() == ROLLUP_FAILED
-                || (e.getErrorCode() == BAD_REQUEST && !TEMPORARY.contains(e.getApiErrorCode()));
-    }
-
-    private Outcome unanswered(OutboxRow row, Throwable failure) {
-        return failed(
-                row,
-                failure instanceof TimeoutException
-                        ? "no acknowledgement within " + timeout.toMillis() + " ms"
-                        : "no stream has this subject, the stream has no leader, or the connection was lost");
-    }
-
-    private static Outcome failed(OutboxRow row, String reason) {
-        Duration delay = FIRST_RETRY.multipliedBy(1L << Math.min(row.attempts(), MAX_DOUBLINGS));
-        return new Outcome.Failed(row.id(), row.subject(), reason, delay);
+    private static Duration delayAfter(int earlierAttempts) {
+        BackOffExecution delays = RETRIES.start();
+        for (int i = 0; i < Math.min(earlierAttempts, ATTEMPTS_COUNTED); i++) {
+            delays.nextBackOff();
+        }
+        return Duration.ofMillis(delays.nextBackOff());
     }
 
     Outcome pending(OutboxRow row) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
@@ -28,12 +29,13 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
     private static final int JOIN_ATTEMPTS = 12;
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    private static final int NO_PEERS = 10005;
-    private static final int NOT_AVAILABLE = 10008;
-    private static final int NOT_CLUSTERED = 10074;
-
     /** Error codes for account limits, insufficient cluster resources, memory or storage, and a missing R3 tier. */
-    private static final Set<Integer> NO_RESOURCES = Set.of(10002, 10023, 10028, 10047, 10120);
+    private static final Set<Integer> NO_RESOURCES = Set.of(
+            ErrorCodes.ACCOUNT_RESOURCES_EXCEEDED,
+            ErrorCodes.INSUFFICIENT_RESOURCES,
+            ErrorCodes.MEMORY_EXCEEDED,
+            ErrorCodes.STORAGE_EXCEEDED,
+            ErrorCodes.NO_LIMITS);
 
     /** The request that creates the stream. */
     interface Creation<T> {
@@ -69,11 +71,11 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
 
     /** A server that has never joined is not "offline", so only the known addresses distinguish a forming cluster from a two-server cluster. */
     private boolean mayBeJoining(JetStreamApiException refusal) {
-        return refusal.getApiErrorCode() == NO_PEERS && knownServers >= REPLICAS && !isOffline(refusal);
+        return refusal.getApiErrorCode() == ErrorCodes.NO_PEERS && knownServers >= REPLICAS && !isOffline(refusal);
     }
 
     private static boolean isOffline(JetStreamApiException refusal) {
-        return refusal.getApiErrorCode() == NO_PEERS
+        return refusal.getApiErrorCode() == ErrorCodes.NO_PEERS
                 && refusal.getErrorDescription().contains("peer offline");
     }
 
@@ -92,10 +94,10 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
         if (isOffline(refusal)) {
             throw offline(stream, refusal);
         }
-        if (code == NOT_CLUSTERED) {
+        if (code == ErrorCodes.REPLICAS_NOT_SUPPORTED) {
             return creation.with(1);
         }
-        if (code != NO_PEERS && !NO_RESOURCES.contains(code)) {
+        if (code != ErrorCodes.NO_PEERS && !NO_RESOURCES.contains(code)) {
             throw refusal;
         }
         T created = creation.with(1);
@@ -115,11 +117,11 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
     private static TopologyException offline(String stream, JetStreamApiException refusal) {
         return new TopologyException(
                 "Stream '" + stream + "' cannot get " + REPLICAS + " replicas while servers are offline: "
-                        + refusal.getErrorDescription() + " (err_code " + NO_PEERS
+                        + refusal.getErrorDescription() + " (err_code " + ErrorCodes.NO_PEERS
                         + "); start them, or declare it with a number of replicas",
                 "stream '" + stream + "'",
                 List.of(),
-                NOT_AVAILABLE,
+                ErrorCodes.CLUSTER_NOT_AVAILABLE,
                 refusal);
     }
 }

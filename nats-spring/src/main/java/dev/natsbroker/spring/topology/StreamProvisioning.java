@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class StreamProvisioning extends Provisioning<StreamConfiguration, StreamInfo> {
-    private static final int NAME_IN_USE = 10058;
 
     private final Connection connection;
     private final JetStreamOptions options;
@@ -77,7 +77,7 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
             return DefaultReplicas.create(connection, options, declared);
         } catch (JetStreamApiException e) {
             // Another instance may have created the stream first, with a different replica count.
-            StreamInfo other = e.getApiErrorCode() == NAME_IN_USE ? find(jetStream, declared) : null;
+            StreamInfo other = e.getApiErrorCode() == ErrorCodes.STREAM_NAME_IN_USE ? find(jetStream, declared) : null;
             if (other == null || !differences(declared, other).isEmpty()) {
                 throw e;
             }

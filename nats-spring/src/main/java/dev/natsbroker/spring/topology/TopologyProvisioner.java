@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionException;
@@ -42,7 +43,11 @@ public final class TopologyProvisioner implements SmartLifecycle {
     private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
 
     /** Transient cluster errors: incomplete, not available, cannot handle the request, stream is offline. */
-    private static final Set<Integer> PASSING = Set.of(10004, 10008, 10009, 10118);
+    private static final Set<Integer> PASSING = Set.of(
+            ErrorCodes.CLUSTER_INCOMPLETE,
+            ErrorCodes.CLUSTER_NOT_AVAILABLE,
+            ErrorCodes.NOT_LEADER,
+            ErrorCodes.STREAM_OFFLINE);
 
     private final NatsConnectionFactory connectionFactory;
     private final Topology topology;

@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.transaction;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.Retries;
 import dev.natsbroker.spring.core.ConnectionStoppedException;
-import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -23,13 +24,9 @@ import org.springframework.util.StringUtils;
  */
 @API(status = API.Status.INTERNAL)
 public final class RetryingPort implements MessagePort {
-    private static final Duration PAUSE = Duration.ofMillis(250);
 
     /** Bytes that are kept free for the trace headers, which the template adds after the commit. */
     private static final int TRACE_RESERVE = 1024;
-
-    /** {@code err_code} of a message whose earlier attempt is still being replicated. */
-    private static final int DUPLICATE_IN_PROCESS = 10158;
 
     private final Function<Message, Runnable> publishing;
     private final Consumer<Message> sizeCheck;
@@ -83,20 +80,19 @@ public final class RetryingPort implements MessagePort {
     @Override
     public void send(Message message) throws InterruptedException {
         Runnable publish = publishing.apply(message);
-        Long deadline = null;
+        Retries retries = null;
         while (true) {
             try {
                 publish.run();
                 return;
             } catch (NatsException e) {
-                if (deadline == null) {
-                    deadline = System.nanoTime() + timeout.toNanos();
+                if (retries == null) {
+                    retries = new Retries(Retries.STEADY, Producers.schedulerOf(connections.getConnectionIfPresent()));
                 }
-                if (!mayPass(e) || System.nanoTime() - deadline >= 0) {
+                if (!mayPass(e) || retries.elapsed().compareTo(timeout) >= 0 || !retries.awaitNext()) {
                     throw e;
                 }
             }
-            Thread.sleep(PAUSE.toMillis());
         }
     }
 
@@ -107,8 +103,7 @@ public final class RetryingPort implements MessagePort {
         if (failure.getCause() instanceof NoRespondersException) {
             return mayBeElecting();
         }
-        return JetStreamFailures.isTemporary(failure)
-                || (failure instanceof JetStreamException refused && refused.getErrorCode() == DUPLICATE_IN_PROCESS);
+        return JetStreamFailures.isTemporary(failure);
     }
 
     /** On a single server, a stream that does not respond does not exist. */

@@ -16,9 +16,6 @@ import org.junit.jupiter.api.Test;
 class ClientBorderTest {
     private static final Path CLIENT = Path.of("../nats-spring/src/main/java/dev/natsbroker/spring/client");
 
-    /** The publishers that have not moved into the package yet. */
-    private static final Set<String> EXCEPTIONS = Set.of("Acknowledged", "PublishPack", "StreamLookup");
-
     /** The signatures of jnats' public API force these on every user. */
     private static final Set<String> IN_SIGNATURES = Set.of(
             "AckType",
@@ -53,7 +50,7 @@ class ClientBorderTest {
 
     private static List<Path> outsideWhere(Predicate<String> breach) {
         return SpringModules.sources("src/main/java").stream()
-                .filter(source -> !source.startsWith(CLIENT) && !EXCEPTIONS.contains(SpringModules.nameOf(source)))
+                .filter(source -> !source.startsWith(CLIENT))
                 .filter(source -> breach.test(SpringModules.read(source)))
                 .toList();
     }

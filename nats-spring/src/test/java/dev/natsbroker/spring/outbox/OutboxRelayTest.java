@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.observation.SendContext;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
@@ -118,8 +119,8 @@ class OutboxRelayTest extends OutboxFixture {
                 .mapToObj(i -> new OutboxTable.Entry(i, i, Batch.MAX_BYTES / 2, false))
                 .toList();
 
-        assertThat(Batch.of(entries).ids()).containsExactly(0L, 1L);
-        assertThat(Batch.of(entries).nextKeyHash()).hasValue(2);
+        assertThat(Batch.of(entries, Batch.MAX_ROWS).ids()).containsExactly(0L, 1L);
+        assertThat(Batch.of(entries, Batch.MAX_ROWS).nextKeyHash()).hasValue(2);
     }
 
     @Test
@@ -134,7 +135,7 @@ class OutboxRelayTest extends OutboxFixture {
         // when
         new Round(
                         table.load(List.of(1L, 2L)),
-                        new RowPublisher(connections.getConnection(), LIMIT, TraceScope.NONE),
+                        new RowPublisher(Producers.of(connections.getConnection()), LIMIT, TraceScope.NONE),
                         outcomes,
                         () -> checks.getAndIncrement() == 0)
                 .run();

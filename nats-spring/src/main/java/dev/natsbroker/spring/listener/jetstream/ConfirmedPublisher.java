@@ -1,9 +1,18 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.PublishFailure;
+import dev.natsbroker.spring.client.PublishOutcome;
+import dev.natsbroker.spring.client.StreamMessage;
+import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NoRespondersException;
+import dev.natsbroker.spring.core.PublishFailures;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
@@ -12,7 +21,6 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
-import io.nats.client.PublishOptions;
 import io.nats.client.Subscription;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
@@ -31,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class ConfirmedPublisher {
     private static final int SUBJECTS_KNOWN_MAX = 1_000;
 
-    /** {@code err_code} of a message above the stream's {@code max_msg_size}. */
-    private static final int TOO_LARGE = 10054;
-
     private final JetStreamOptions options;
     private final Duration timeout;
 
@@ -49,12 +54,18 @@ final class ConfirmedPublisher {
      * Publishes a message.
      *
      * @param messageId the id for deduplication within the stream's duplicate window
+     * @param isRepeat whether the message may have been published for an earlier delivery
      * @return the stream's acknowledgement; null if no stream has the subject
      * @throws NatsException if the message was not delivered, or the outcome is unknown
      */
     @Nullable
     PublishAck publish(
-            Connection connection, String subject, @Nullable Headers headers, byte[] payload, String messageId) {
+            Connection connection,
+            String subject,
+            @Nullable Headers headers,
+            byte[] payload,
+            String messageId,
+            boolean isRepeat) {
         Headers all = new Headers(headers);
         all.put(NatsJetStreamConstants.MSG_ID_HDR, messageId);
         OutboundMessage.requireFits(connection, subject, all, payload);
@@ -63,16 +74,11 @@ final class ConfirmedPublisher {
                 publishToSubscribers(connection, subject, all, payload);
                 return null;
             }
-            PublishOptions confirmed =
-                    PublishOptions.builder().streamTimeout(timeout).build();
-            return connection.jetStream(options).publish(subject, all, payload, confirmed);
+            return publishToStream(
+                    connection, new StreamMessage(subject, all, payload, Timeouts.of(timeout), isRepeat));
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() == TOO_LARGE) {
-                throw tooLarge(connection, subject, (long) all.serializedLength() + payload.length);
-            }
             throw JetStreamFailures.refused("Publishing to '" + subject + "'", e);
         } catch (IOException e) {
-            stored.remove(subject);
             throw JetStreamFailures.unanswered("Publishing to '" + subject + "'", connection, e);
         } catch (IllegalArgumentException e) {
             throw new NatsException("Message to '" + subject + "' cannot be sent: " + e.getMessage(), e);
@@ -83,6 +89,26 @@ final class ConfirmedPublisher {
             Thread.currentThread().interrupt();
             throw new NatsConnectionException(
                     "Interrupted before the message to '" + subject + "' was confirmed by the server", e);
+        }
+    }
+
+    private PublishAck publishToStream(Connection connection, StreamMessage message) {
+        String subject = message.subject();
+        Producer producer = Producers.of(connection, options);
+        PublishOutcome outcome = producer.publish(message);
+        if (outcome instanceof PublishFailure failure && failure.errorCode() == ErrorCodes.MESSAGE_TOO_LARGE) {
+            throw tooLarge(connection, subject, message.size());
+        }
+        try {
+            return PublishFailures.ackOf(outcome, message, producer);
+        } catch (JetStreamException e) {
+            if (e.getErrorCode() != 0) {
+                throw e;
+            }
+            // The stream has no leader, or is gone. Neither is the fault of the message, and the next attempt looks
+            // again.
+            stored.remove(subject);
+            throw new NatsConnectionException(String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -117,7 +117,8 @@ public final class DeadLetterPublisher {
         try {
             boolean stored = true;
             for (DeadLetterPart part : DeadLetterPart.of(letter, limit)) {
-                stored &= publisher.publish(connection, subject, part.headers(), part.payload(), part.id()) != null;
+                stored &= publisher.publish(connection, subject, part.headers(), part.payload(), part.id(), false)
+                        != null;
             }
             return stored;
         } catch (PayloadTooLargeException e) {

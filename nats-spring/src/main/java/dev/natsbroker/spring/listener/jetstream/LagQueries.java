@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the prefix of the JetStream API
  */
 record LagQueries(Connection connection, String prefix, String stream, long deadlineNanos) {
-    private static final int NO_MESSAGE = 10037;
     private static final Duration PROBE_INACTIVE_THRESHOLD = Duration.ofSeconds(5);
 
     CompletableFuture<ConsumerInfo> consumer(String name) {
@@ -82,7 +82,7 @@ record LagQueries(Connection connection, String prefix, String stream, long dead
 
     private Instant timeOf(Message response) {
         MessageInfo message = new MessageInfo(response, stream, false);
-        return message.getApiErrorCode() == NO_MESSAGE
+        return message.getApiErrorCode() == ErrorCodes.NO_MESSAGE
                 ? Instant.MAX
                 : Objects.requireNonNull(accepted(message).getTime()).toInstant();
     }

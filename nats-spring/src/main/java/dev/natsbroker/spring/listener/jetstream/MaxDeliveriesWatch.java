@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.ErrorCodes;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
 final class MaxDeliveriesWatch {
     private static final Logger log = LoggerFactory.getLogger(MaxDeliveriesWatch.class);
     private static final String SUBJECT = "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.";
-    private static final int NO_MESSAGE = 10037;
 
     private final Connection connection;
     private final String stream;
@@ -132,7 +132,7 @@ final class MaxDeliveriesWatch {
             removeFromWorkQueue(jsm, current, sequence);
             return true;
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() == NO_MESSAGE) {
+            if (e.getApiErrorCode() == ErrorCodes.NO_MESSAGE) {
                 log.info("Message {} of stream '{}' is gone; it cannot be dead-lettered", sequence, stream);
                 return true;
             }

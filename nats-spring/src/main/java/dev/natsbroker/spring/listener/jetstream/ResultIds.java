@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class ResultIds {
     private static final String KEY = "spring.result_ids";
     private static final String BY_POSITION = "position";
-    private static final int NO_MESSAGE = 10037;
 
     /** Publishes one result. */
     interface Publisher {
@@ -82,7 +82,7 @@ final class ResultIds {
                     || stored.isBefore(created)
                             && stored.isBefore(source.metaData().timestamp());
         } catch (JetStreamApiException e) {
-            return e.getApiErrorCode() == NO_MESSAGE || isFirstDelivery(source);
+            return e.getApiErrorCode() == ErrorCodes.NO_MESSAGE || isFirstDelivery(source);
         } catch (IOException e) { // a request that the user may not send gets no response
             return isFirstDelivery(source);
         }

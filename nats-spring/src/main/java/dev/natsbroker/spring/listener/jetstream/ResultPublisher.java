@@ -38,6 +38,11 @@ final class ResultPublisher {
                 source,
                 result,
                 id -> publisher.publish(
-                        source.getConnection(), result.subject(), result.headers(), result.payload(), id));
+                        source.getConnection(),
+                        result.subject(),
+                        result.headers(),
+                        result.payload(),
+                        id,
+                        source.metaData().deliveredCount() > 1));
     }
 }

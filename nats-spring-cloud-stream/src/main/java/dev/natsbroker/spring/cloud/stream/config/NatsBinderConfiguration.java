@@ -2,6 +2,7 @@ package dev.natsbroker.spring.cloud.stream.config;
 
 import dev.natsbroker.autoconfigure.client.NatsProperties;
 import dev.natsbroker.autoconfigure.health.NatsHealthIndicator;
+import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.cloud.stream.NatsBinder;
 import dev.natsbroker.spring.cloud.stream.binding.BindingProblems;
 import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
@@ -85,12 +86,14 @@ public class NatsBinderConfiguration {
             ObjectProvider<ConsumerEndpointCustomizer<MessageProducer>> consumerCustomizers,
             ObjectProvider<ProducerMessageHandlerCustomizer<MessageHandler>> producerCustomizers,
             BindingProblems problems,
+            ObjectProvider<NatsScheduler> schedulers,
             ApplicationContext context) {
         BoundFunctions functions = new BoundFunctions(context);
         NatsBinder binder = new NatsBinder(
                 provisioner,
                 new InputBindings(listeners, registry, jetStream, provisioner, functions, problems),
-                new OutputBindings(nats, jetStream, unconfirmed, functions),
+                new OutputBindings(
+                        nats, jetStream, unconfirmed, functions, () -> schedulers.getIfUnique(NatsScheduler::system)),
                 properties);
         binder.setContainerCustomizer(
                 (NatsListenerContainer container, String destination, String group) -> containerCustomizers

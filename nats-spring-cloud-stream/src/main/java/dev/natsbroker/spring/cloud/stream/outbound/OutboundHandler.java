@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.cloud.stream.outbound;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.client.Retries;
 import dev.natsbroker.spring.cloud.stream.binding.OutputFailures;
 import dev.natsbroker.spring.cloud.stream.binding.OutputUnavailableException;
 import dev.natsbroker.spring.cloud.stream.converter.ConvertedHeaders;
@@ -10,12 +12,14 @@ import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NoRespondersException;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.stream.binder.BinderHeaders;
 import org.springframework.integration.handler.AbstractMessageHandler;
 import org.springframework.integration.support.management.ManageableLifecycle;
 import org.springframework.messaging.Message;
+import org.springframework.util.backoff.FixedBackOff;
 
 /** Publishes the messages of an output binding. Thread-safe. */
 final class OutboundHandler extends AbstractMessageHandler implements ManageableLifecycle {
@@ -27,6 +31,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     private final boolean mapsHeaders;
     private final Publisher publisher;
     private final boolean isReactive;
+    private final Supplier<NatsScheduler> scheduler;
     private final HeaderMapper headers = new HeaderMapper();
     private volatile boolean running;
 
@@ -36,7 +41,9 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
             PartitionKey partitionKey,
             boolean mapsHeaders,
             Publisher publisher,
-            boolean isReactive) {
+            boolean isReactive,
+            Supplier<NatsScheduler> scheduler) {
+        this.scheduler = scheduler;
         this.isReactive = isReactive;
         this.subject = subject;
         this.partitionKey = partitionKey;
@@ -94,8 +101,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     private boolean awaitRetry(String to, NatsException failure) {
         log.warn("Retrying the publish to '{}' after {}: {}", to, RETRY_INTERVAL, failure.getMessage());
         try {
-            Thread.sleep(RETRY_INTERVAL.toMillis());
-            return running;
+            return new Retries(new FixedBackOff(RETRY_INTERVAL.toMillis()), scheduler.get()).awaitNext() && running;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

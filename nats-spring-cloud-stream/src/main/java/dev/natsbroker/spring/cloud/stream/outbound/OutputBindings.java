@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cloud.stream.outbound;
 
+import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsProducerProperties;
 import dev.natsbroker.spring.cloud.stream.provisioning.OutputDestination;
@@ -8,6 +9,7 @@ import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.NatsOperations;
 import io.nats.client.impl.Headers;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
 import org.springframework.cloud.stream.binder.HeaderMode;
@@ -22,6 +24,7 @@ public final class OutputBindings {
     private final JetStreamOperations jetStream;
     private final Unconfirmed unconfirmed;
     private final BoundFunctions functions;
+    private final Supplier<NatsScheduler> scheduler;
 
     /** Creates an instance for bindings that belong to no function. */
     public OutputBindings(NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed) {
@@ -31,6 +34,17 @@ public final class OutputBindings {
     /** Creates an instance that publishes with these templates. */
     public OutputBindings(
             NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed, BoundFunctions functions) {
+        this(nats, jetStream, unconfirmed, functions, NatsScheduler::system);
+    }
+
+    /** The same, with the scheduler that times the retries of reactive functions. */
+    public OutputBindings(
+            NatsOperations nats,
+            JetStreamOperations jetStream,
+            Unconfirmed unconfirmed,
+            BoundFunctions functions,
+            Supplier<NatsScheduler> scheduler) {
+        this.scheduler = scheduler;
         this.functions = functions;
         this.nats = nats;
         this.jetStream = jetStream;
@@ -56,7 +70,8 @@ public final class OutputBindings {
                 new PartitionKey(properties.getPartitionKeyExpression()),
                 properties.getHeaderMode() != HeaderMode.none,
                 publisher,
-                functions.isReactive(properties.getBindingName()));
+                functions.isReactive(properties.getBindingName()),
+                scheduler);
         handler.setComponentName(destination.subject());
         return handler;
     }

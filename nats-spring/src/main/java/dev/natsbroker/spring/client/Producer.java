@@ -1,0 +1,421 @@
+package dev.natsbroker.spring.client;
+
+import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.client.PublishFailure.Cause;
+import dev.natsbroker.spring.client.PublishFailure.Verdict;
+import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.PayloadTooLargeException;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
+
+/**
+ * Publishes the messages of one connection to streams, each once and in order, also through an outage. Everything in the starter that publishes
+ * to a stream does so here. It runs a {@link PublishQueue} with one subscription for all acknowledgements, and one timer that runs while anything
+ * is pending. Thread-safe; the lock also makes the order of the calls that of the messages on the wire.
+ *
+ * <p>While many messages are under way, further ones are sent in packs. A pack leaves when it is full, when few messages are under way again,
+ * before the application uses the connection for anything else, and after {@link #LINGER} at the latest.
+ */
+public final class Producer {
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration LINGER = Duration.ofMillis(1);
+    /** With this many messages under way, a further one would wait for them at the server anyway. */
+    private static final int BUSY = 128;
+    /** A caller waits for a stream's first answer, so that what it sends next in another way cannot overtake its message. */
+    private static final Duration SESSION_WAIT = Duration.ofMillis(500);
+    /** Short, because a dependent action may itself be what closes the application. */
+    private static final Duration CALLBACKS_LIMIT = Duration.ofSeconds(1);
+
+    /**
+     * What a producer needs besides its connection.
+     *
+     * @param isFiltered whether the connection's socket is a {@link FilteredSocket}, and its other users call {@link Producer#flush} first
+     */
+    public record Settings(
+            JetStreamOptions options, NatsScheduler scheduler, PublishCounts counts, boolean isFiltered) {}
+
+    private enum State {
+        /** Has no subscription yet. */
+        NEW,
+        OPEN,
+        CLOSED
+    }
+
+    private final Connection connection;
+    private final NatsScheduler scheduler;
+    private final PublishCounts counts;
+    private final boolean hasOtherDomain;
+    private final Completions completions;
+    private final StreamLookup lookup;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+
+    // guarded by lock
+    private final PublishQueue queue = new PublishQueue(new Port(), SipHash.random());
+    private final PublishLedger ledger = queue.ledger();
+    private final PublishWindow window;
+    private final PackingSender sender;
+    private final ServerLink link;
+    private State state = State.NEW;
+    private boolean isTicking;
+
+    /** Whether a flush is scheduled, as it is while a pack waits. Read without the lock. */
+    private volatile boolean isLingering;
+
+    Producer(Connection connection, Settings settings) {
+        this.connection = connection;
+        this.scheduler = settings.scheduler();
+        this.counts = settings.counts();
+        this.hasOtherDomain = !settings.options().isDefaultPrefix();
+        this.completions = new Completions(scheduler);
+        this.lookup = new StreamLookup(connection, settings.options());
+        this.window = new PublishWindow(scheduler.nanoTime());
+        this.sender = new PackingSender(connection, settings.isFiltered());
+        this.link = new ServerLink(connection);
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    /** Whether the server has no JetStream. It needs none if the streams are in another domain. */
+    public boolean lacksJetStream() {
+        return !hasOtherDomain
+                && connection.getStatus() == Connection.Status.CONNECTED
+                && !connection.getServerInfo().isJetStreamAvailable();
+    }
+
+    NatsScheduler scheduler() {
+        return scheduler;
+    }
+
+    /** Blocks until the message has its outcome. It keeps its place only among the messages of its key, or of a stream with a session. */
+    public PublishOutcome publish(StreamMessage message) {
+        BlockingQueue<PublishOutcome> outcome = new LinkedBlockingQueue<>();
+        PublishCall call = new PublishCall(message, scheduler.nanoTime(), null, outcome::add);
+        PendingPublish publish = updateAndGet(call.calledAt(), now -> {
+            String key = message.key();
+            KeyChain chain = key == null ? null : ledger.chains().find(key, now);
+            return add(ledger.admit(call, chain, chain != null), now);
+        });
+        try {
+            PublishOutcome result;
+            // Also keeps the time, so that the call ends even if the scheduler's threads are busy or gone.
+            while ((result = outcome.poll(Retries.PAUSE.toNanos(), TimeUnit.NANOSECONDS)) == null) {
+                update(this::advance);
+            }
+            return result;
+        } catch (InterruptedException e) {
+            PublishFailure interrupted = interrupted(Verdict.UNKNOWN);
+            update(now -> {
+                if (publish.queue() != null) {
+                    ledger.end(publish, interrupted, now);
+                }
+            });
+            return interrupted;
+        }
+    }
+
+    /**
+     * Publishes in the order of the calls. Blocks while too many messages are pending, at most for the message's timeout.
+     *
+     * @param continuations runs {@code then}, which may block
+     */
+    public void publishAsync(StreamMessage message, Executor continuations, Consumer<PublishOutcome> then) {
+        PublishCall call = new PublishCall(message, scheduler.nanoTime(), continuations, then);
+        update(call.calledAt(), called -> {
+            boolean mustWait = !hasRoomFor(message, called) || queue.wouldWaitForSession(message, called);
+            PublishFailure failure = mustWait ? awaitTurn(call) : null;
+            long now = mustWait ? scheduler.nanoTime() : called;
+            String key = message.key();
+            PendingPublish publish =
+                    ledger.admit(call, key == null ? null : ledger.chains().findOrStart(key, now), true);
+            if (failure == null) {
+                add(publish, now);
+            } else {
+                ledger.end(publish, failure, now);
+            }
+        });
+    }
+
+    /**
+     * Publishes the next message of a chain, unless it would have to wait for the earlier ones, which is then left to the caller.
+     *
+     * @param then must not block
+     * @return false if the message was not taken
+     */
+    public boolean publishNext(KeyChain chain, StreamMessage message, Consumer<PublishOutcome> then) {
+        PublishCall call = new PublishCall(message, scheduler.nanoTime(), null, then);
+        return updateAndGet(call.calledAt(), now -> {
+            boolean canFollow = queue.canFollow(chain, message, now);
+            if (canFollow) {
+                add(ledger.admit(call, chain, false), now);
+            }
+            return canFollow;
+        });
+    }
+
+    /** Sends the messages that wait in a pack, so that what the caller sends next does not overtake them. */
+    public void flush() {
+        if (isLingering) {
+            update(now -> sender.flush());
+        }
+    }
+
+    private boolean hasRoomFor(StreamMessage message, long now) {
+        return ledger.hasRoomFor(message, window.size(now));
+    }
+
+    /** Returns null if the message may now be added. */
+    private @Nullable PublishFailure awaitTurn(PublishCall call) {
+        StreamMessage message = call.message();
+        long endOfSessionWait =
+                System.nanoTime() + SESSION_WAIT.toNanos(); // the wait must end while a test's clock stands still
+        try {
+            for (long now = call.calledAt(); now - call.deadline() < 0; now = scheduler.nanoTime()) {
+                boolean awaitsSession =
+                        System.nanoTime() - endOfSessionWait < 0 && queue.wouldWaitForSession(message, now);
+                if (!awaitsSession && hasRoomFor(message, now)) {
+                    return null;
+                }
+                long unused = changed.awaitNanos(TICK.toNanos());
+            }
+            return PublishFailure.notSent(ledger.size() + " earlier messages are not acknowledged yet");
+        } catch (InterruptedException e) {
+            return interrupted(Verdict.REFUSED_FOR_NOW);
+        }
+    }
+
+    private static PublishFailure interrupted(Verdict verdict) {
+        Thread.currentThread().interrupt();
+        return PublishFailure.of(verdict, Cause.INTERRUPTED, "the thread was interrupted");
+    }
+
+    private PendingPublish add(PendingPublish publish, long now) {
+        StreamMessage message = publish.message();
+        try {
+            OutboundMessage.requireFits(connection, message.subject(), message.headers(), message.body());
+            requireOpen(message);
+        } catch (IllegalStateException | PayloadTooLargeException e) {
+            ledger.end(publish, PublishFailure.unsent(e), now);
+            return publish;
+        }
+        queue.add(publish, now);
+        keepTicking();
+        return publish;
+    }
+
+    private void requireOpen(StreamMessage message) {
+        if (state == State.CLOSED || link.isClosed()) {
+            throw new IllegalStateException("the application has stopped publishing");
+        }
+        long buffer = connection.getOptions().getReconnectBufferSize();
+        boolean isLimited = buffer == 0 || (buffer > 0 && !message.timeouts().outlastsOutage());
+        if (isLimited && ledger.bytes() >= buffer && connection.getStatus() != Connection.Status.CONNECTED) {
+            throw new IllegalStateException("the reconnect buffer of " + buffer + " bytes is full");
+        }
+        if (state == State.NEW) {
+            connection.createDispatcher(this::answered).subscribe(sender.replyPrefix() + "*");
+            state = State.OPEN;
+        }
+    }
+
+    private void answered(Message message) {
+        Stamp stamp = Stamp.in(message.getSubject());
+        if (stamp == null) {
+            return;
+        }
+        Reply reply = Reply.of(message);
+        update(now -> {
+            int before = ledger.size();
+            queue.answered(stamp, reply, now);
+            // Single messages would fill jnats' outgoing queue, and older versions of nats-server buffer only 10,000.
+            if (sender.canPack() && before - ledger.size() > 1) {
+                window.acknowledged(before - ledger.size());
+            }
+            changed.signalAll();
+        });
+    }
+
+    private void keepTicking() {
+        if (!isTicking && ledger.size() > 0) {
+            scheduler.schedule(() -> update(this::tick), TICK);
+            isTicking = true;
+        }
+    }
+
+    private void tick(long now) {
+        isTicking = false;
+        keepTicking();
+        advance(now);
+    }
+
+    private void advance(long now) {
+        if (link.isClosed()) {
+            queue.abandon(now);
+            return;
+        }
+        String denied = link.takeDeniedSubject();
+        if (denied != null) {
+            queue.denied(denied, now);
+        }
+        queue.advance(now);
+    }
+
+    /** Waits until all publishes have their outcome, at most for {@code limit}, and accepts no more. Fails the rest, and returns their number. */
+    public int close(Duration limit) throws InterruptedException {
+        int abandoned;
+        lock.lock();
+        try {
+            long left = limit.toNanos();
+            while (ledger.size() > 0 && left > 0) {
+                left = changed.awaitNanos(left);
+            }
+            abandoned = ledger.size();
+        } finally {
+            state = State.CLOSED;
+            lock.unlock();
+            update(queue::abandon);
+        }
+        completions.awaitAll(limit.compareTo(CALLBACKS_LIMIT) < 0 ? limit : CALLBACKS_LIMIT);
+        return abandoned;
+    }
+
+    private void update(LongConsumer change) {
+        update(scheduler.nanoTime(), change);
+    }
+
+    private void update(long now, LongConsumer change) {
+        lock.lock();
+        try {
+            followLink(now);
+            change.accept(now);
+            flushOrLinger(now);
+        } finally {
+            unlockAndComplete();
+        }
+    }
+
+    private <T> T updateAndGet(long now, LongFunction<T> change) {
+        AtomicReference<T> result = new AtomicReference<>();
+        update(now, time -> result.set(change.apply(time)));
+        return Objects.requireNonNull(result.get());
+    }
+
+    /** Tells the callers whose publishes have ended. */
+    private void unlockAndComplete() {
+        List<Completions.Group> due = completions.take();
+        if (!due.isEmpty()) {
+            changed.signalAll();
+        }
+        lock.unlock();
+        due.forEach(Completions.Group::start);
+    }
+
+    private void followLink(long now) {
+        if (link.isNew() && sender.beginConnection()) {
+            link.adopt();
+            queue.reconnected(sender.dropsStaleMessages(), now);
+        }
+    }
+
+    private void flushOrLinger(long now) {
+        List<PackingSender.Unsent> unsent;
+        do {
+            if (ledger.size() - sender.held() < BUSY) {
+                sender.flush();
+            } else if (sender.held() > 0 && !isLingering) {
+                scheduler.schedule(() -> update(this::endLinger), LINGER);
+                isLingering = true;
+            }
+            unsent = sender.takeUnsent();
+            unsent.forEach(each -> queue.notSent(each.publish(), each.failure(), now));
+        } while (!unsent.isEmpty());
+    }
+
+    private void endLinger(long now) {
+        sender.flush();
+        isLingering = false;
+    }
+
+    private final class Port implements PublishQueue.Port {
+        @Override
+        public boolean isConnected() {
+            return link.isUp();
+        }
+
+        @Override
+        public boolean isClustered() {
+            return hasOtherDomain
+                    || StringUtils.hasLength(connection.getServerInfo().getCluster());
+        }
+
+        @Override
+        public boolean hasJetStream() {
+            return !lacksJetStream();
+        }
+
+        @Override
+        public long maxPayload() {
+            return connection.getMaxPayload();
+        }
+
+        @Override
+        public void send(PendingPublish publish, Stamp stamp) {
+            if (publish.attempts() > 1) {
+                counts.repeated();
+            }
+            if (ledger.size() > BUSY) {
+                sender.sendSoon(publish, stamp);
+            } else {
+                sender.send(publish, stamp);
+            }
+        }
+
+        @Override
+        public void lookUp(String subject, ObjLongConsumer<StreamLookup.Answer> then) {
+            lookup.streamOf(subject)
+                    .thenAcceptAsync(
+                            answer -> update(now -> {
+                                then.accept(answer, now);
+                                queue.resume(now);
+                            }),
+                            scheduler);
+        }
+
+        @Override
+        public void roundTrip(LongConsumer then) {
+            scheduler.execute(() -> {
+                try {
+                    link.roundTrip();
+                } finally {
+                    update(then);
+                }
+            });
+        }
+
+        @Override
+        public void ended(PendingPublish publish, PublishOutcome outcome) {
+            counts.ended(publish, outcome, scheduler);
+            completions.add(publish.call(), outcome);
+        }
+    }
+}

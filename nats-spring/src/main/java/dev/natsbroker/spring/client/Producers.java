@@ -1,0 +1,65 @@
+package dev.natsbroker.spring.client;
+
+import dev.natsbroker.spring.NatsScheduler;
+import io.nats.client.Connection;
+import io.nats.client.ConnectionListener;
+import io.nats.client.JetStreamOptions;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the one {@link Producer} of a connection, so that all who publish on it share one order. Thread-safe. */
+public final class Producers {
+    private static final Map<Connection, Producer> ALL = new ConcurrentHashMap<>();
+
+    private Producers() {}
+
+    /** Creates the producer of a new connection; nobody may have published on it yet. */
+    public static Producer start(Connection connection, Producer.Settings settings) {
+        return find(connection, settings);
+    }
+
+    /** The producer of a connection; one with the default settings if the application has made the connection itself. */
+    public static Producer of(Connection connection) {
+        return of(connection, JetStreamOptions.defaultOptions());
+    }
+
+    /** The same, for a caller that knows the connection's JetStream domain. */
+    public static Producer of(Connection connection, JetStreamOptions options) {
+        Producer present = ALL.get(connection);
+        if (present != null) {
+            return present;
+        }
+        PublishCounts counts = new PublishCounts(ConnectionName.in(connection.getOptions()));
+        return find(connection, new Producer.Settings(options, NatsScheduler.system(), counts, false));
+    }
+
+    /** The scheduler of a connection's producer; the system's if there is no connection. */
+    public static NatsScheduler schedulerOf(@Nullable Connection connection) {
+        Producer producer = connection == null ? null : ALL.get(connection);
+        return producer == null ? NatsScheduler.system() : producer.scheduler();
+    }
+
+    private static Producer find(Connection connection, Producer.Settings settings) {
+        Producer producer = ALL.computeIfAbsent(connection, key -> new Producer(key, settings));
+        Forgetting forgetting = new Forgetting(connection);
+        connection.addConnectionListener(forgetting);
+        forgetting.ifClosed(connection);
+        return producer;
+    }
+
+    /** The producer of a closed connection fails its publishes by itself. */
+    private record Forgetting(Connection key) implements ConnectionListener {
+        @Override
+        @Deprecated
+        public void connectionEvent(Connection source, Events type) {
+            ifClosed(source);
+        }
+
+        void ifClosed(Connection source) {
+            if (source.getStatus() == Connection.Status.CLOSED) {
+                ALL.remove(key);
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.natsbroker.spring.client;
+
+import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes in the form that they have on the wire, to pass jnats' outgoing queue as the payload of one message. The {@link OutboundFilter}
+ * removes that message's envelope, so a server gets the same bytes as for single publishes. Not thread-safe.
+ */
+final class PublishPack {
+    /** Half of jnats' send buffer. */
+    static final int CAPACITY = 32 * 1024;
+
+    /** More than a control line has besides its subjects. */
+    private static final int LINE_FRAMING_MAX = 32;
+    /** More than an added id takes, with its header block. */
+    private static final int ID_MAX = 80;
+
+    private static final String END = "\r\n";
+    private static final String HEADERS_START = "NATS/1.0" + END;
+    private static final String ID_START = NatsJetStreamConstants.MSG_ID_HDR + ":";
+
+    private final byte[] replyPrefix;
+    private final byte[] bytes = new byte[CAPACITY];
+    private int length;
+
+    /** The reply subject of a message is {@code replyPrefix} and its stamp. */
+    PublishPack(String replyPrefix) {
+        this.replyPrefix = replyPrefix.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Whether the subject is printable ASCII without wildcards and empty tokens. jnats decides on any other. */
+    static boolean isPlain(String subject) {
+        char previous = '.';
+        for (int i = 0; i < subject.length(); i++) {
+            char c = subject.charAt(i);
+            if (c <= ' ' || c > '~' || c == '*' || c == '>' || (c == '.' && previous == '.')) {
+                return false;
+            }
+            previous = c;
+        }
+        return previous != '.';
+    }
+
+    /** An upper bound for the length of the message's control line. */
+    int lineLengthOf(StreamMessage message) {
+        return message.subject().length() + replyPrefix.length + Stamp.LENGTH_MAX + LINE_FRAMING_MAX;
+    }
+
+    /** An upper bound for the length of the whole message. */
+    int lengthOf(StreamMessage message) {
+        return lineLengthOf(message) + ID_MAX + message.size();
+    }
+
+    /** Whether the pack would stay within {@code limit} bytes, which is at most {@link #CAPACITY}. */
+    boolean hasRoomFor(StreamMessage message, int limit) {
+        return length + lengthOf(message) <= limit;
+    }
+
+    /** There must be room, and the subject must be plain. */
+    void add(StreamMessage message, Stamp stamp, @Nullable String addedId) {
+        Headers headers = message.headers();
+        int headersLength = headersLength(headers, addedId);
+        put(headersLength == 0 ? "PUB " : "HPUB ");
+        put(message.subject());
+        bytes[length++] = ' ';
+        put(replyPrefix);
+        length = stamp.writeTo(bytes, length);
+        if (headersLength > 0) {
+            putSize(headersLength);
+        }
+        putSize(headersLength + (long) message.body().length);
+        put(END);
+        putHeaders(headers, addedId);
+        put(message.body());
+        put(END);
+    }
+
+    private static int headersLength(@Nullable Headers headers, @Nullable String addedId) {
+        if (addedId == null) {
+            return headers == null ? 0 : headers.serializedLength();
+        }
+        int block = headers == null ? HEADERS_START.length() + END.length() : headers.serializedLength();
+        return block + ID_START.length() + addedId.length() + END.length();
+    }
+
+    private void putHeaders(@Nullable Headers headers, @Nullable String addedId) {
+        if (headers != null) {
+            length += headers.serializeToArray(length, bytes);
+        }
+        if (addedId != null) {
+            if (headers == null) {
+                put(HEADERS_START);
+            } else {
+                length -= END.length();
+            }
+            put(ID_START);
+            put(addedId);
+            put(END + END);
+        }
+    }
+
+    /** Empties the pack, and returns the envelope's payload. That lacks the last line end, which jnats adds. */
+    byte[] take() {
+        byte[] payload = Arrays.copyOf(bytes, length - END.length());
+        length = 0;
+        return payload;
+    }
+
+    private void put(String ascii) {
+        length = Ascii.put(bytes, length, ascii);
+    }
+
+    private void put(byte[] source) {
+        System.arraycopy(source, 0, bytes, length, source.length);
+        length += source.length;
+    }
+
+    private void putSize(long size) {
+        bytes[length] = ' ';
+        length = Ascii.putDecimal(bytes, length + 1, size);
+    }
+}

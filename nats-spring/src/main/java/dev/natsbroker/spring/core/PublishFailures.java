@@ -1,0 +1,98 @@
+package dev.natsbroker.spring.core;
+
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.PublishFailure;
+import dev.natsbroker.spring.client.PublishFailure.Verdict;
+import dev.natsbroker.spring.client.PublishOutcome;
+import dev.natsbroker.spring.client.StreamMessage;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.api.PublishAck;
+import java.time.Duration;
+import java.util.Objects;
+import org.apiguardian.api.API;
+
+/**
+ * Translates the outcome of a publish into its acknowledgement, or into the exception that applications know.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public final class PublishFailures {
+    private PublishFailures() {}
+
+    /** Returns the acknowledgement, or throws to a caller who thereby learns of the failure. */
+    public static PublishAck ackOf(PublishOutcome outcome, StreamMessage message, Producer producer) {
+        if (outcome instanceof PublishOutcome.Stored stored) {
+            return stored.ack();
+        }
+        if (outcome instanceof PublishFailure failure && failure.chain() != null) {
+            failure.chain().notice();
+        }
+        throw exceptionOf(outcome, message, producer);
+    }
+
+    static RuntimeException exceptionOf(PublishOutcome outcome, StreamMessage message, Producer producer) {
+        String subject = message.subject();
+        String what = "Message to '" + subject + "'";
+        if (!(outcome instanceof PublishFailure failure)) {
+            return new JetStreamException(
+                    what + " is not stored before its batch is committed; use atomicBatch()", 0, null);
+        }
+        Exception detail = failure.detail();
+        Duration timeout = message.timeouts().total();
+        boolean isInDoubt = failure.verdict() == Verdict.UNKNOWN;
+        return switch (failure.cause()) {
+            case ERROR -> JetStreamFailures.refused(what, (JetStreamApiException) Objects.requireNonNull(detail));
+            case NO_RESPONDERS -> noStream(what, subject, producer);
+            case NO_ANSWER ->
+                detail == null
+                        ? Requests.timedOut(subject, timeout, null)
+                        : new NatsTimeoutException(what + " may or may not have been stored: " + failure.why(), detail);
+            case NOT_A_STREAM ->
+                new JetStreamException(
+                        what + " was answered, but not by a stream; another client is subscribed to the subject",
+                        0,
+                        null);
+            // Like the timeout that a denied publish would otherwise end in: it may pass when the permissions are
+            // mended.
+            case DENIED -> new NatsTimeoutException(what + " was not stored: " + failure.why(), null);
+            case NOT_SENT ->
+                new NatsTimeoutException(
+                        what + " was not sent within " + timeout.toMillis() + " ms: " + failure.why(), null);
+            case INTERRUPTED ->
+                new NatsTimeoutException(
+                        what + storedOrNot(isInDoubt) + ": " + failure.why(), new InterruptedException());
+            case CONNECTION ->
+                detail instanceof IllegalStateException state
+                        ? Requests.notSent(producer.connection(), subject, state)
+                        : new NatsConnectionException(what + storedOrNot(isInDoubt) + ": " + failure.why(), null);
+            case INVALID -> (RuntimeException) Objects.requireNonNull(detail);
+            case OVERTAKEN ->
+                new JetStreamException(
+                        what + storedOrNot(isInDoubt) + ": " + failure.why()
+                                + ". It is not sent again, since a later message has been stored;"
+                                + " publish it again if their order does not matter",
+                        failure.errorCode(),
+                        detail != null || isInDoubt ? detail : Requests.noResponders(subject, null));
+            case BEHIND_FAILURE ->
+                new JetStreamException(
+                        what + " was not stored: " + failure.why() + "; publish both again, in their order", 0, null);
+        };
+    }
+
+    private static String storedOrNot(boolean isInDoubt) {
+        return isInDoubt ? " may or may not have been stored" : " was not stored";
+    }
+
+    private static JetStreamException noStream(String what, String subject, Producer producer) {
+        NoRespondersException cause = Requests.noResponders(subject, null);
+        if (producer.lacksJetStream()) {
+            return JetStreamFailures.notEnabled(what, cause);
+        }
+        return new JetStreamException(
+                what + " was not stored: no stream has this subject, or the stream has no leader for the moment;"
+                        + " create a stream, add the subject to one, or publish again",
+                0,
+                cause);
+    }
+}

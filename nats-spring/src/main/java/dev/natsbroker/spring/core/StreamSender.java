@@ -1,0 +1,117 @@
+package dev.natsbroker.spring.core;
+
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.PublishFailure;
+import dev.natsbroker.spring.client.PublishOutcome;
+import dev.natsbroker.spring.client.StreamMessage;
+import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.observation.NatsObservation;
+import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.support.OutboundMessage;
+import io.micrometer.observation.Observation;
+import io.nats.client.api.PublishAck;
+import io.nats.client.impl.Headers;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Hands the messages of a {@link JetStreamTemplate} to its connection's producer, within observations if they are enabled. Thread-safe. */
+final class StreamSender implements DefaultStreamMessageSpec.Sender {
+    private final NatsConnectionFactory connections;
+    private final SendObservations observations;
+    private final Executor continuations;
+    private final Timeouts blocking;
+    private volatile Timeouts asynchronous;
+
+    StreamSender(
+            NatsConnectionFactory connections,
+            Duration timeout,
+            SendObservations observations,
+            Executor continuations) {
+        this.connections = connections;
+        this.observations = observations;
+        this.continuations = continuations;
+        this.blocking = Timeouts.of(timeout);
+        this.asynchronous = blocking;
+    }
+
+    /** Waits for the connection, as the factory does. */
+    static Producer producerOf(NatsConnectionFactory connections) {
+        return connections instanceof DefaultNatsConnectionFactory own
+                ? own.producer()
+                : Producers.of(connections.getConnection(), connections.getJetStreamOptions());
+    }
+
+    void deliveryTimeout(Duration timeout) {
+        asynchronous = Timeouts.ofDelivery(timeout, blocking.total());
+    }
+
+    @Override
+    public PublishAck send(DefaultStreamMessageSpec spec) {
+        OutboundMessage message = spec.message();
+        if (!observations.selectsMessage()) {
+            return publish(streamMessage(spec, message.headers(), message.body(), blocking));
+        }
+        Headers traced = new Headers(message.headers());
+        return Objects.requireNonNull(observation(spec, traced)
+                .observe(() -> publish(streamMessage(spec, traced, message.body(), blocking))));
+    }
+
+    private PublishAck publish(StreamMessage message) {
+        Producer producer = producerOf(connections);
+        return PublishFailures.ackOf(producer.publish(message), message, producer);
+    }
+
+    @Override
+    public CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec spec) {
+        OutboundMessage message = spec.message();
+        if (!observations.selectsMessage()) {
+            return publishAsync(streamMessage(spec, message.headers(), message.body(), asynchronous), Observation.NOOP);
+        }
+        Headers traced = new Headers(message.headers());
+        Observation observation = observation(spec, traced).start();
+        return publishAsync(streamMessage(spec, traced, message.body(), asynchronous), observation);
+    }
+
+    private CompletableFuture<PublishAck> publishAsync(StreamMessage message, Observation observation) {
+        Producer producer;
+        try {
+            producer = producerOf(connections);
+        } catch (NatsException e) {
+            observation.error(e).stop();
+            return CompletableFuture.failedFuture(e);
+        }
+        PublishFuture future = new PublishFuture();
+        producer.publishAsync(message, continuations, outcome -> {
+            if (outcome instanceof PublishOutcome.Stored stored) {
+                try {
+                    observation.stop();
+                } finally {
+                    future.complete(stored.ack());
+                }
+            } else {
+                RuntimeException failure = PublishFailures.exceptionOf(outcome, message, producer);
+                try {
+                    observation.error(failure).stop();
+                } finally {
+                    future.fail(failure, outcome instanceof PublishFailure failed ? failed.chain() : null);
+                }
+            }
+        });
+        return future;
+    }
+
+    private static StreamMessage streamMessage(
+            DefaultStreamMessageSpec spec, @Nullable Headers headers, byte[] body, Timeouts defaults) {
+        Duration own = spec.timeout();
+        return new StreamMessage(spec.subject(), headers, body, own == null ? defaults : Timeouts.of(own));
+    }
+
+    private Observation observation(DefaultStreamMessageSpec spec, Headers traced) {
+        return observations.of(NatsObservation.PUBLISH, spec.subject(), spec.template(), traced);
+    }
+}
