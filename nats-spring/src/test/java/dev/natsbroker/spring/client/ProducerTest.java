@@ -161,7 +161,7 @@ class ProducerTest {
         // given
         ManualScheduler clock = new ManualScheduler();
         connect(clock);
-        connections.getConnection().subscribe("unanswered");
+        connections.getConnection().createDispatcher(message -> {}).subscribe("unanswered");
 
         // when
         CompletableFuture<PublishAck> patient = template.publishAsync("unanswered", "x");
