@@ -4,13 +4,14 @@ import dev.natsbroker.spring.annotation.ListenerAttributeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -46,8 +47,7 @@ final class ListenerPropertiesById implements ListenerAttributeSource, Applicati
             if (source instanceof IterableConfigurationPropertySource names) {
                 List<ListenerProperty> found = names.stream()
                         .filter(ListenerProperty.PREFIX::isAncestorOf)
-                        .map(source::getConfigurationProperty)
-                        .filter(Objects::nonNull)
+                        .flatMap(name -> Stream.ofNullable(source.getConfigurationProperty(name)))
                         .map(ListenerProperty::of)
                         .toList();
                 if (!found.isEmpty()) {
@@ -84,10 +84,9 @@ final class ListenerPropertiesById implements ListenerAttributeSource, Applicati
 
     private Map<String, Object> bind(List<ConfigurationPropertySource> own, String id) {
         try {
-            return new Binder(own, new PropertySourcesPlaceholdersResolver(environment))
-                    .bind(ROOT, ListenerOverrides.class)
-                    .map(ListenerOverrides::asAttributes)
-                    .orElseGet(Map::of);
+            BindResult<ListenerOverrides> bound = new Binder(own, new PropertySourcesPlaceholdersResolver(environment))
+                    .bind(ROOT, ListenerOverrides.class);
+            return bound.isBound() ? bound.get().asAttributes() : Map.of();
         } catch (BindException e) {
             String key = e.getName().toString().substring(ROOT.length());
             Throwable cause = NestedExceptionUtils.getMostSpecificCause(e);

@@ -48,7 +48,7 @@ record ListenerProperty(String id, boolean isExact, String key, Object value) {
         int last = name.getNumberOfElements() - 1;
         int end = name.isNumericIndex(last) ? last : last + 1;
         for (String key : KEYS) {
-            int start = end - key.split("\\.").length;
+            int start = end - (key.contains(".") ? 2 : 1);
             boolean fits = start > first && (end > last || key.equals("subjects"));
             if (fits && letters(key).equals(letters(join(name, start, end)))) {
                 return new ListenerProperty(

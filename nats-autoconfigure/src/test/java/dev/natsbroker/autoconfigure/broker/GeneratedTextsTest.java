@@ -76,7 +76,12 @@ class GeneratedTextsTest {
 
     @Test
     void shouldHaveTheMetadataOfTheDeclarations() throws IOException {
-        List<String> entries = new ArrayList<>();
+        // The client's entries are written by hand.
+        List<String> entries = new ArrayList<>(read(METADATA)
+                .lines()
+                .filter(line -> line.startsWith("    {\"name\":") && !line.contains("\"name\":\"nats.broker."))
+                .map(line -> line.strip().replaceFirst(",$", ""))
+                .toList());
         for (DeclaredProperty property : DeclaredProperty.all()) {
             if (isTls(property.option())) {
                 Declarations.tlsKeys().declarations().forEach(key -> addTlsEntry(property.name(), key, entries));
