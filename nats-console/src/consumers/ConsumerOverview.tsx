@@ -19,7 +19,8 @@ import {
 
 export function ConsumerOverview({ info, history }: { info: ConsumerInfo; history: Sample<ConsumerInfo>[] }) {
   const { config } = info;
-  const { max_ack_pending: limit = -1, max_deliver: deliveries = -1 } = config;
+  const { max_deliver: deliveries = -1 } = config;
+  const limit = Number(config.metadata?.['broker.in_force.parallel_keys'] ?? config.max_ack_pending ?? -1);
   const deadLetters = config.metadata?.['broker.in_force.dead_letter'];
   const samples = useLastHour(
     { stream: info.stream_name, consumer: info.name },

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
+import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
@@ -46,6 +47,7 @@ final class ConsumerContext {
     boolean isOpen;
 
     private volatile ConsumerConfig config;
+    private long maxAckPending;
     private SubjectFilter filter;
     private long reportedKeptBytes;
     private final StoredMessage stored = new StoredMessage();
@@ -68,6 +70,7 @@ final class ConsumerContext {
         this.nuid = new Nuid(random);
         this.progress = new ProgressTracker(clock, state);
         this.config = config;
+        this.maxAckPending = ParallelKeys.maxAckPendingOf(config);
         this.filter = stream.filters().filterOf(config.filters());
     }
 
@@ -79,6 +82,7 @@ final class ConsumerContext {
     boolean config(ConsumerConfig newConfig) {
         boolean sameFilter = newConfig.filters().equals(config.filters());
         config = newConfig;
+        maxAckPending = ParallelKeys.maxAckPendingOf(newConfig);
         if (!sameFilter) {
             filter = stream.filters().filterOf(newConfig.filters());
         }
@@ -108,7 +112,7 @@ final class ConsumerContext {
 
     /** The maximum number of pending messages, 0 for no limit. */
     long maxAckPending() {
-        return isAcked() ? Math.max(0, config.maxAckPending()) : 0;
+        return isAcked() ? Math.max(0, maxAckPending) : 0;
     }
 
     /** Whether the stream has limits retention, so that acks do not remove messages. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
+import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
@@ -87,6 +88,7 @@ final class ConsumerExtensions {
 
     private boolean isConfigured() {
         return context.deadLetterSubject() != null
+                || ParallelKeys.inForce(context.config()) > 0
                 || !SubjectLimitRules.inForce(context.config()).isEmpty();
     }
 

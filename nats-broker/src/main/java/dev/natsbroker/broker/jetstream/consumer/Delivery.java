@@ -274,6 +274,10 @@ final class Delivery {
                 redelivery.gone(entry);
             }
         }
+        KeyOrder order = extensions.order();
+        if (order != null && order.lacksKey()) {
+            return End.STALLED;
+        }
         if (maxAckPending > 0 && context.ackPending() >= maxAckPending) {
             if (peekDespiteHeld(maxAckPending)) {
                 return null;
@@ -282,7 +286,6 @@ final class Delivery {
             denied.stalled(maxAckPending, nowNanos);
             return End.STALLED;
         }
-        KeyOrder order = extensions.order();
         if (order != null) {
             return peekDeferred(order) ? null : peekAdmitted(order);
         }

@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import static dev.natsbroker.broker.jetstream.store.PendingMessages.NONE;
 
+import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import io.netty.util.collection.LongObjectHashMap;
@@ -13,11 +15,12 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the unacknowledged messages of each key, and decides which deferred message is delivered next. Everything here is derived from the
- * pending messages and their subjects. Owned by the lane.
+ * pending messages and their keys. Owned by the lane.
  *
  * <p>A key is freed only when the ack is durable. Otherwise a crash could bring a message back after its successor was delivered.
  */
@@ -72,7 +75,9 @@ final class KeyOrder {
     private final List<Node> nodes = new ArrayList<>();
     private final DueTimes ready = new DueTimes();
     private final StoredMessage stored = new StoredMessage();
-    private SubjectKey[] rules = {};
+    private KeyRule[] rules = {};
+    private boolean isByHeader;
+    private boolean lacksKey;
     private int unlogged;
     private boolean isLimitReported;
 
@@ -91,24 +96,49 @@ final class KeyOrder {
     /** Derives everything again, after a start, an update or a reset. */
     void rebuild() {
         context.state.onSettled(null);
-        rules = SubjectLimitRules.inForce(context.config()).stream()
-                .map(SubjectKey::new)
-                .toArray(SubjectKey[]::new);
+        isByHeader = ParallelKeys.inForce(context.config()) > 0;
+        rules = isByHeader
+                ? new KeyRule[] {new HeaderKey()}
+                : SubjectLimitRules.inForce(context.config()).stream()
+                        .map(SubjectKey::new)
+                        .toArray(KeyRule[]::new);
         clear();
-        for (int entry = pending.first(); entry != NONE; entry = pending.next(entry)) {
-            if (!pending.isDeferred(entry) && context.readSubject(pending.sequence(entry), stored)) {
-                lookAt(stored);
-                delivered(entry);
-            }
-        }
-        int next;
-        for (int entry = pending.first(); entry != NONE; entry = next) {
-            next = pending.next(entry);
-            if (pending.isDeferred(entry)) {
-                enqueueIfWanted(entry);
-            }
+        try {
+            deriveKeys();
+            lacksKey = false;
+        } catch (MissingMessageException e) {
+            lacksKey = true;
         }
         context.state.onSettled(rules.length == 0 ? null : this::settle);
+    }
+
+    /** Goes by sequences, because reading a damaged message can remove it. */
+    private void deriveKeys() {
+        LongStream.Builder delivered = LongStream.builder();
+        LongStream.Builder deferred = LongStream.builder();
+        for (int entry = pending.first(); entry != NONE; entry = pending.next(entry)) {
+            (pending.isDeferred(entry) ? deferred : delivered).add(pending.sequence(entry));
+        }
+        for (long sequence : delivered.build().toArray()) {
+            if (read(sequence) && pending.find(sequence) != NONE) {
+                lookAt(stored);
+                delivered(pending.find(sequence));
+            }
+        }
+        for (long sequence : deferred.build().toArray()) {
+            if (pending.find(sequence) != NONE) {
+                enqueueIfWanted(pending.find(sequence));
+            }
+        }
+    }
+
+    private boolean read(long sequence) {
+        return isByHeader ? context.read(sequence, stored) : context.readSubject(sequence, stored);
+    }
+
+    /** Whether only other replicas have a pending message. Any message may have its key, so none may follow until the stream is repaired. */
+    boolean lacksKey() {
+        return lacksKey;
     }
 
     private void clear() {
@@ -125,11 +155,11 @@ final class KeyOrder {
 
     /** Queues a deferred message, or drops it if the consumer's filter no longer matches it. */
     void enqueueIfWanted(int entry) {
-        if (context.readSubject(pending.sequence(entry), stored)
+        if (read(pending.sequence(entry))
                 && context.filter().matches(stored.buffer(), stored.subjectOffset(), stored.subjectLength())) {
             lookAt(stored);
             enqueue(entry);
-        } else {
+        } else if (pending.isUsed(entry)) {
             context.state.ack(entry);
         }
     }
@@ -143,7 +173,7 @@ final class KeyOrder {
     private void lookAt(StoredMessage message) {
         limit = 0;
         known = null;
-        for (SubjectKey rule : rules) {
+        for (KeyRule rule : rules) {
             if (rule.matches(message)) {
                 hash = rule.hashOf(message);
                 limit = rule.limit;

@@ -6,10 +6,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 
 /** Derives the keys of subjects under one {@link SubjectLimit}. Immutable. */
-final class SubjectKey {
-    private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
-
-    final long limit;
+final class SubjectKey extends KeyRule {
     private final byte[] filter;
     private final long seed;
 
@@ -17,7 +14,7 @@ final class SubjectKey {
     private final boolean[] isOfKey;
 
     SubjectKey(SubjectLimit rule) {
-        this.limit = rule.maxAckPending();
+        super(rule.maxAckPending());
         this.filter = rule.filter().getBytes(StandardCharsets.UTF_8);
         this.seed = rule.filter().hashCode() * MULTIPLIER;
         String[] tokens = rule.filter().split("\\.");
@@ -28,19 +25,20 @@ final class SubjectKey {
         }
     }
 
+    @Override
     boolean matches(StoredMessage message) {
         return Subjects.matches(
                 filter, 0, filter.length, message.buffer(), message.subjectOffset(), message.subjectLength());
     }
 
-    /** A hash stands for the key: two keys with the same 64 bits would share a limit, and still keep their order. */
+    @Override
     long hashOf(StoredMessage message) {
         byte[] bytes = message.buffer();
         long hash = seed;
         int token = 0;
         for (int at = message.subjectOffset(); at < message.headersOffset(); at++) {
             if (isOfKey.length == 0 || token < isOfKey.length && isOfKey[token]) {
-                hash = Long.rotateLeft((hash ^ bytes[at]) * MULTIPLIER, 29);
+                hash = add(hash, bytes[at]);
             }
             token += bytes[at] == '.' ? 1 : 0;
         }

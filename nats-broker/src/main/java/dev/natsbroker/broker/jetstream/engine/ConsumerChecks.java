@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -108,7 +109,7 @@ final class ConsumerChecks {
         long pending = config.consumerLimits().maxAckPending();
         long inactive = config.consumerLimits().inactiveThresholdNanos();
         List<String> violators = consumers.stream()
-                .filter(consumer -> pending > 0 && consumer.config().maxAckPending() > pending
+                .filter(consumer -> pending > 0 && ParallelKeys.maxAckPendingOf(consumer.config()) > pending
                         || inactive > 0 && consumer.config().inactiveThresholdNanos() > inactive)
                 .map(ConsumerEntry::name)
                 .toList();

@@ -69,7 +69,17 @@ public final class ConsumerConfigRules {
         rejectIf(config.direct() && config.isDurable(), JetStreamError.CONSUMER_DIRECT_REQUIRES_EPHEMERAL);
         ConsumerStartRules.check(config, coveredFilter);
         checkRest(config);
+        for (long pendingMax : limitsOfPending(stream, limits)) {
+            config = ParallelKeys.within(pendingMax, config);
+        }
         return ApiLevel.stored(config);
+    }
+
+    private static List<Long> limitsOfPending(StreamConfig stream, ServerLimits limits) {
+        return List.of(
+                limits.maxAckPending(),
+                limits.accountMaxAckPending(),
+                stream.consumerLimits().maxAckPending());
     }
 
     /** Whether a create request, prepared by {@link #forCreate}, matches the existing consumer. */
@@ -161,8 +171,7 @@ public final class ConsumerConfigRules {
 
     private static void checkLimits(ConsumerConfig config, StreamConfig stream, ServerLimits limits) {
         StreamConsumerLimits ofStream = stream.consumerLimits();
-        for (long pendingMax :
-                List.of(limits.maxAckPending(), limits.accountMaxAckPending(), ofStream.maxAckPending())) {
+        for (long pendingMax : limitsOfPending(stream, limits)) {
             if (pendingMax > 0 && config.maxAckPending() > pendingMax) {
                 throw JetStreamError.CONSUMER_MAX_PENDING_ACK_EXCESS.toException(pendingMax);
             }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Extensions {
     public static final String DEAD_LETTER = "broker.dead_letter";
     public static final String MAX_ACK_PENDING_PER_SUBJECT = "broker.max_ack_pending_per_subject";
+    public static final String PARALLEL_KEYS = "broker.parallel_keys";
     public static final String MAX_MSGS_PER_SECOND = "broker.max_msgs_per_second";
     public static final String MAX_BYTES_PER_SECOND = "broker.max_bytes_per_second";
 
@@ -30,7 +31,7 @@ public final class Extensions {
     private static final List<String> RATES = List.of(MAX_MSGS_PER_SECOND, MAX_BYTES_PER_SECOND);
     private static final List<String> OF_STREAMS =
             List.of(DEAD_LETTER, MAX_MSGS_PER_SECOND, MAX_BYTES_PER_SECOND, MigrationMark.KEY);
-    private static final List<String> OF_CONSUMERS = List.of(DEAD_LETTER, MAX_ACK_PENDING_PER_SUBJECT);
+    private static final List<String> OF_CONSUMERS = List.of(DEAD_LETTER, MAX_ACK_PENDING_PER_SUBJECT, PARALLEL_KEYS);
 
     private Extensions() {}
 
@@ -40,7 +41,7 @@ public final class Extensions {
         DeadLetterRules.check(config.metadata());
         for (String key : RATES) {
             String rate = config.metadata().get(key);
-            if (rate != null && !isRate(rate)) {
+            if (rate != null && !isPositive(rate)) {
                 throw rejection(key, Subjects.quote(rate) + " must be a positive whole number of at most 18 digits");
             }
         }
@@ -50,16 +51,17 @@ public final class Extensions {
         requireKnown(config.metadata(), OF_CONSUMERS);
         DeadLetterRules.check(config);
         SubjectLimitRules.checked(config);
+        ParallelKeys.check(config);
     }
 
-    /** Whether a consumer asks for dead letters or order by key itself. */
+    /** Whether a consumer asks for dead letters or limits for the keys in subjects itself, which it would lose on another server. */
     public static boolean areUsedBy(ConsumerConfig config) {
         return DeadLetterRules.isSetIn(config.metadata())
                 || config.metadata().containsKey(MAX_ACK_PENDING_PER_SUBJECT)
                 || !config.maxAckPendingPerSubject().isEmpty();
     }
 
-    private static boolean isRate(String text) {
+    static boolean isPositive(String text) {
         return text.matches("[0-9]{1,18}") && Long.parseLong(text) > 0;
     }
 
@@ -87,7 +89,7 @@ public final class Extensions {
                         : DeadLetterRules.templateOf(shown, config.name()));
         for (String key : RATES) {
             String rate = shown.get(key);
-            show(shown, key, rate != null && isRate(rate) ? rate : null);
+            show(shown, key, rate != null && isPositive(rate) ? rate : null);
         }
         return shown;
     }
@@ -97,6 +99,7 @@ public final class Extensions {
         Map<String, String> shown = withoutInForce(config.metadata());
         List<SubjectLimit> limits = SubjectLimitRules.inForce(config);
         show(shown, DEAD_LETTER, DeadLetterRules.subjectOf(stream, config, name));
+        show(shown, PARALLEL_KEYS, ParallelKeys.inForce(config) > 0 ? shown.get(PARALLEL_KEYS) : null);
         if (!limits.isEmpty()) {
             show(
                     shown,

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.monitoring.findings;
 import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
+import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -114,7 +116,7 @@ final class ConsumerDiagnosis {
         }
         if (reachesLimit(info.numAckPending())) {
             return Optional.of(stuck.because("Its clients have not acknowledged "
-                            + Phrases.messages(info.numAckPending()) + ", and max_ack_pending allows no more.")
+                            + Phrases.messages(info.numAckPending()) + ", and " + nameOfLimit() + " allows no more.")
                     .remedy("Check that the application runs and sends acks, and look at the pending messages."));
         }
         return Optional.empty();
@@ -149,7 +151,8 @@ final class ConsumerDiagnosis {
                                 + Phrases.messages(backlog()) + '.')
                         .remedy(
                                 reachesLimit(info.numAckPending())
-                                        ? "Raise max_ack_pending, which limits it now, or make the clients faster."
+                                        ? "Raise " + nameOfLimit()
+                                                + ", which limits it now, or make the clients faster."
                                         : "Add clients, or make them faster.")
                         .since(inspection.ago(growing)));
     }
@@ -164,7 +167,12 @@ final class ConsumerDiagnosis {
     }
 
     private boolean reachesLimit(long count) {
-        return config.maxAckPending() > 0 && count >= config.maxAckPending();
+        long limit = ParallelKeys.maxAckPendingOf(config);
+        return limit > 0 && count >= limit;
+    }
+
+    private String nameOfLimit() {
+        return ParallelKeys.inForce(config) > 0 ? Extensions.PARALLEL_KEYS : "max_ack_pending";
     }
 
     private long backlog() {

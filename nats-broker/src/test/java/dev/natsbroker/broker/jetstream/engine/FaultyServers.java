@@ -58,10 +58,15 @@ public interface FaultyServers {
 
     /** Repeats a request until an answer is as wanted. */
     default Answer insist(String subject, String body, Predicate<Answer> isWanted) {
+        return insist(subject, List.of(), body, isWanted);
+    }
+
+    /** The same with headers. */
+    default Answer insist(String subject, List<String> headers, String body, Predicate<Answer> isWanted) {
         List<Answer> answers = new ArrayList<>();
         for (int tick = 0; tick < 6_000; tick++) {
             if (tick % 300 == 0) {
-                ask(subject, body, answers::add);
+                ask(subject, headers, body, answers::add);
             }
             run(Duration.ofMillis(10));
             Optional<Answer> wanted = answers.stream().filter(isWanted).findFirst();

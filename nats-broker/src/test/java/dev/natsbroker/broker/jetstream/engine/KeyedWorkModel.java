@@ -43,8 +43,8 @@ public final class KeyedWorkModel {
     }
 
     /** Runs one history, and checks it. */
-    public void run(int replicas, String retention) {
-        create(replicas, retention);
+    public void run(int replicas, String retention, boolean isKeyInHeader) {
+        create(replicas, retention, isKeyInHeader);
         servers.withFaults(200, STREAMS, this::work);
         auditDeadLetters();
         servers.insist("$BROKER.API.REDRIVE.START.dead", "{'rate':4}");
@@ -53,19 +53,27 @@ public final class KeyedWorkModel {
     }
 
     /** Creates the streams and the consumer, and publishes all messages. */
-    private void create(int replicas, String retention) {
+    private void create(int replicas, String retention, boolean isKeyInHeader) {
         String common = ",'duplicate_window':86400000000000,'num_replicas':" + replicas + "}";
         servers.insist(
                 "$JS.API.STREAM.CREATE.jobs",
                 "{'name':'jobs','subjects':['jobs.>'],'retention':'" + retention + "'" + common);
         servers.insist("$JS.API.STREAM.CREATE.dead", "{'name':'dead','subjects':['dead.>']" + common);
+        String order = isKeyInHeader
+                ? "'max_ack_pending':1,'metadata':{'broker.parallel_keys':'8',"
+                : "'max_ack_pending':8,'max_ack_pending_per_subject':[{'filter_subject':'jobs.*.*','wildcards':[1],'max_ack_pending':1}],'metadata':{";
         servers.insist(
                 "$JS.API.CONSUMER.CREATE.jobs.c",
-                "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000,'max_ack_pending':8,'max_deliver':"
-                        + MAX_DELIVER + ",'metadata':{'broker.dead_letter':'dead.{consumer}'},"
-                        + "'max_ack_pending_per_subject':[{'filter_subject':'jobs.*.*','wildcards':[1],'max_ack_pending':1}]}}");
+                "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000,'max_deliver':"
+                        + MAX_DELIVER + ',' + order + "'broker.dead_letter':'dead.{consumer}'}}}");
         for (int number = 0; number < MESSAGES; number++) {
-            assertThat(servers.insist("jobs." + number % KEYS + '.' + number, "" + number)
+            List<String> headers = isKeyInHeader ? List.of("Nats-Msg-Key: " + number % KEYS) : List.of();
+            assertThat(servers.insist(
+                                    "jobs." + number % KEYS + '.' + number,
+                                    headers,
+                                    "" + number,
+                                    FaultyServers.Answer::isSuccess)
+                            .json()
                             .path("seq")
                             .asInt())
                     .isEqualTo(number + 1);

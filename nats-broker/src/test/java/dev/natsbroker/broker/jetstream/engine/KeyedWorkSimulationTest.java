@@ -11,7 +11,7 @@ class KeyedWorkSimulationTest {
     void shouldKeepOrderAndEachPoisonMessageInOnePlace(long seed) throws IOException {
         CrashingServer server = new CrashingServer(seed, false);
 
-        new KeyedWorkModel(server, server.random).run(1, seed % 2 == 0 ? "limits" : "workqueue");
+        new KeyedWorkModel(server, server.random).run(1, seed % 2 == 0 ? "limits" : "workqueue", seed / 2 % 2 == 1);
 
         server.stop();
     }

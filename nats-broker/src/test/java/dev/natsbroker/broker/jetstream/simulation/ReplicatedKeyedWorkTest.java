@@ -12,7 +12,7 @@ class ReplicatedKeyedWorkTest {
     void shouldKeepOrderAndEachPoisonMessageInOnePlace(long seed) {
         FaultyCluster cluster = new FaultyCluster(seed, false);
 
-        new KeyedWorkModel(cluster, cluster.random).run(3, seed % 2 == 0 ? "limits" : "workqueue");
+        new KeyedWorkModel(cluster, cluster.random).run(3, seed % 2 == 0 ? "limits" : "workqueue", seed / 2 % 2 == 1);
 
         cluster.assertNoFaults();
     }
