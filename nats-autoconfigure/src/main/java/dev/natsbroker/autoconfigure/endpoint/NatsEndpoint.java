@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.endpoint;
 
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
+import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.listener.ListenerSnapshot;
@@ -10,6 +11,8 @@ import dev.natsbroker.spring.listener.jetstream.JetStreamListenerState;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Statistics;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +28,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 /**
  * Actuator endpoint that describes connections and listeners, and controls listeners: {@code GET /actuator/nats}, {@code GET
  * /actuator/nats/<listener>} and {@code POST /actuator/nats/<listener>} with {@code {"action": "pause"}}, {@code resume}, {@code start} or
- * {@code stop}.
+ * {@code stop}, or with {@code {"action": "replay", "from": "2026-01-31T08:00:00Z"}}.
  *
  * @since 0.1.0
  */
@@ -78,13 +81,47 @@ public final class NatsEndpoint {
      *
      * @throws InvalidEndpointRequestException if there is no such action
      */
+    public @Nullable ListenerSnapshot control(String id, String action) {
+        return control(id, action, null);
+    }
+
+    /**
+     * The same, and the action may be {@code replay}.
+     *
+     * @param from the time from which to replay, as in {@code 2026-01-31T08:00:00Z}
+     * @throws InvalidEndpointRequestException if there is no such action, or the listener cannot replay
+     * @since 0.5.0
+     */
     @WriteOperation
-    public @Nullable ListenerSnapshot control(@Selector String id, String action) {
+    public @Nullable ListenerSnapshot control(@Selector String id, String action, @Nullable String from) {
         if (listeners.findContainer(id) == null) {
             return null;
         }
-        actionOf(action).apply(listeners, id);
+        if (action.equalsIgnoreCase("replay")) {
+            replay(id, from);
+        } else {
+            actionOf(action).apply(listeners, id);
+        }
         return listener(id);
+    }
+
+    private void replay(String id, @Nullable String from) {
+        try {
+            listeners.replayFrom(id, timeOf(from));
+        } catch (UnsupportedOperationException | IllegalStateException | JetStreamException e) {
+            String reason = String.valueOf(e.getMessage());
+            throw new InvalidEndpointRequestException(reason, reason, e);
+        }
+    }
+
+    private static Instant timeOf(@Nullable String from) {
+        try {
+            return Instant.parse(String.valueOf(from));
+        } catch (DateTimeParseException e) {
+            String reason =
+                    "The action replay needs 'from' with a time such as 2026-01-31T08:00:00Z, but it is " + from;
+            throw new InvalidEndpointRequestException(reason, reason, e);
+        }
     }
 
     private static ListenerAction actionOf(String action) {
@@ -92,7 +129,7 @@ public final class NatsEndpoint {
             return ListenerAction.valueOf(action.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new InvalidEndpointRequestException(
-                    "Action '" + action + "' is not one of pause, resume, start and stop", "Unknown action");
+                    "Action '" + action + "' is not one of pause, resume, start, stop and replay", "Unknown action");
         }
     }
 

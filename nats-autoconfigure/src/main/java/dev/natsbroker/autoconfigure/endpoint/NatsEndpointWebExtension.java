@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.endpoint;
 
 import dev.natsbroker.spring.listener.ListenerSnapshot;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -20,10 +21,19 @@ public final class NatsEndpointWebExtension {
         this.endpoint = endpoint;
     }
 
-    /** See {@link NatsEndpoint#control}. */
+    /** See {@link NatsEndpoint#control(String, String)}. */
+    public WebEndpointResponse<ListenerSnapshot> control(String id, String action) {
+        return control(id, action, null);
+    }
+
+    /**
+     * See {@link NatsEndpoint#control(String, String, String)}.
+     *
+     * @since 0.5.0
+     */
     @WriteOperation
-    public WebEndpointResponse<ListenerSnapshot> control(@Selector String id, String action) {
-        ListenerSnapshot listener = endpoint.control(id, action);
+    public WebEndpointResponse<ListenerSnapshot> control(@Selector String id, String action, @Nullable String from) {
+        ListenerSnapshot listener = endpoint.control(id, action, from);
         return listener == null
                 ? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND)
                 : new WebEndpointResponse<>(listener);

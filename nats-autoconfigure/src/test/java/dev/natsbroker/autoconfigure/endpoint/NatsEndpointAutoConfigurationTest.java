@@ -120,7 +120,10 @@ class NatsEndpointAutoConfigurationTest {
             assertThatThrownBy(() -> endpoint.control("orders", "explode"))
                     .isInstanceOf(InvalidEndpointRequestException.class)
                     .hasMessageContaining("explode")
-                    .hasMessageContaining("pause, resume, start and stop");
+                    .hasMessageContaining("pause, resume, start, stop and replay");
+            assertThatThrownBy(() -> endpoint.control("orders", "replay", "2026-01-31T08:00:00+01:00"))
+                    .isInstanceOf(InvalidEndpointRequestException.class)
+                    .hasMessageContaining("only a JetStream listener can replay");
         });
     }
 

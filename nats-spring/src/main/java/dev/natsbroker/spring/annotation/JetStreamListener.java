@@ -60,8 +60,11 @@ public @interface JetStreamListener {
     String concurrency() default "";
 
     /**
-     * The name of a placeholder in {@link #subjects}. Messages with the same value there are handled one at a time and in order, across threads,
-     * instances and retries. The listener does not consume from a server that cannot guarantee this.
+     * With {@code "key"}, messages with the same key are handled one at a time and in order, across threads, instances and retries. The key is the
+     * one that the sender has stated, or else the subject. A server that cannot tell keys apart delivers all messages one at a time.
+     *
+     * <p>The name of a placeholder in {@link #subjects}, also if that is {@code key}, orders by the value there instead. The listener then does not
+     * consume from a server that cannot guarantee this.
      */
     String orderBy() default "";
 

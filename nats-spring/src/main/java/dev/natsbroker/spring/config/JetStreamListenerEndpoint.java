@@ -70,7 +70,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         this.subjects = subjects.stream().map(SubjectPattern::parse).toList();
     }
 
-    /** Names the placeholder of the subjects whose messages are handled one at a time, in order, for each value; null for none. */
+    /** Sets by what messages are ordered: {@code key} for their keys, or else a placeholder of the subjects; null for no order. */
     public void setOrderBy(@Nullable String placeholder) {
         this.orderBy = placeholder;
     }
@@ -192,7 +192,11 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
             builder.filterSubjects(
                     subjects.stream().map(SubjectPattern::subject).toArray(String[]::new));
         }
-        if (orderBy != null) {
+        if ("key".equals(orderBy)
+                && subjects.stream()
+                        .noneMatch(subject -> subject.variableNames().contains("key"))) {
+            builder.orderByKey(true);
+        } else if (orderBy != null) {
             builder.orderByToken(positionOf(orderBy));
         }
         consumerSettings.accept(builder);
@@ -207,7 +211,8 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         Assert.isTrue(
                 positions.size() == 1,
                 () -> "Listener '" + getId() + "' is ordered by {" + placeholder
-                        + "} and needs subjects that all have it at the same position, but has " + subjects);
+                        + "} and needs subjects that all have it at the same position, but has " + subjects
+                        + "; orderBy = \"key\" orders by the key that the sender states");
         return positions.get(0);
     }
 

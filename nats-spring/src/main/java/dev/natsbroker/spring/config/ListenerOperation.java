@@ -58,7 +58,7 @@ public record ListenerOperation(
      *
      * @param stream the name of the stream
      * @param consumer the durable name; null for an ordered consumer
-     * @param orderBy the placeholder by which messages are ordered; null for none
+     * @param orderBy the placeholder by which messages are ordered, or {@code key} for their keys; null for none
      * @param deadLetter the subject of dead letters as configured; null for none
      * @param types the types of message that the method takes; empty for any
      * @param typeHeader the header with a message's type; null for the CloudEvents attribute

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.event.NatsListenerEvent;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -193,6 +194,15 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     /** Pauses one listener, see {@link NatsListenerContainer#pause()}. */
     public void pause(String id) {
         getContainer(id).pause();
+    }
+
+    /**
+     * Has one listener replay, see {@link NatsListenerContainer#replayFrom}.
+     *
+     * @since 0.5.0
+     */
+    public void replayFrom(String id, Instant time) {
+        getContainer(id).replayFrom(time);
     }
 
     /** Resumes one listener. */

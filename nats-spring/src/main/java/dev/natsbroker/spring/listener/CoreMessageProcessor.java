@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
 import dev.natsbroker.spring.listener.method.InboundMessage;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +56,7 @@ final class CoreMessageProcessor {
     private @Nullable CompletionStage<?> call(Connection connection, Message message, SubjectPattern pattern) {
         counters.countReceived();
         Processing processing = observation.start(container, pattern.pattern(), message);
-        Work work = new Work(connection, new InboundMessage(message, pattern), pattern, processing);
+        Work work = new Work(connection, new InboundMessage(CopiedHeaders.mark(message), pattern), pattern, processing);
         Object result;
         try (Scope scope = processing.enter()) {
             result = invoker.invoke(work.message);
@@ -74,7 +75,9 @@ final class CoreMessageProcessor {
     void reject(Connection connection, Message message, SubjectPattern pattern, Exception reason) {
         counters.countReceived();
         Processing processing = observation.start(container, pattern.pattern(), message);
-        fail(new Work(connection, new InboundMessage(message, pattern), pattern, processing), reason);
+        fail(
+                new Work(connection, new InboundMessage(CopiedHeaders.mark(message), pattern), pattern, processing),
+                reason);
     }
 
     private @Nullable Object endLater(Work work, @Nullable Object value, @Nullable Throwable failure) {

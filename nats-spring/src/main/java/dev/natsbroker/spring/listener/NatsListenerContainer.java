@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -46,6 +47,20 @@ public interface NatsListenerContainer extends SmartLifecycle {
 
     /** Resumes accepting messages. */
     void resume();
+
+    /**
+     * Makes a running JetStream listener handle the messages again that were stored at {@code time} or later. No message is skipped, whatever
+     * the time. Blocks for the server.
+     *
+     * @throws UnsupportedOperationException if it is another kind of listener
+     * @throws IllegalStateException if it is not running
+     * @throws dev.natsbroker.spring.NatsException if the server does not move its consumer
+     * @since 0.5.0
+     */
+    default void replayFrom(Instant time) {
+        throw new UnsupportedOperationException("Listener '" + getId() + "' is of the kind " + getKind()
+                + ", and only a JetStream listener can replay");
+    }
 
     /** Whether it was paused and not resumed since. */
     boolean isPaused();

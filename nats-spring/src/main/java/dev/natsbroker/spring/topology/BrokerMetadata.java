@@ -22,7 +22,14 @@ public enum BrokerMetadata {
     MAX_MSGS_PER_SECOND,
 
     /** The bytes that a stream accepts in a second. */
-    MAX_BYTES_PER_SECOND;
+    MAX_BYTES_PER_SECOND,
+
+    /**
+     * How many message keys of a consumer may have an unacknowledged message; its {@code max_ack_pending} of 1 then counts for each key.
+     *
+     * @since 0.5.0
+     */
+    PARALLEL_KEYS;
 
     private static final String IN_FORCE = "broker.in_force.";
 
@@ -39,6 +46,17 @@ public enum BrokerMetadata {
     /** The value that the server applies, according to the metadata of its response; null if it applies none. */
     public @Nullable String inForce(@Nullable Map<String, String> metadata) {
         return metadata == null ? null : metadata.get(IN_FORCE + name().toLowerCase(Locale.ROOT));
+    }
+
+    /**
+     * Returns a copy of {@code metadata} for a request that removes this key.
+     *
+     * @since 0.5.0
+     */
+    public Map<String, String> without(@Nullable Map<String, String> metadata) {
+        Map<String, String> copy = with(metadata, "");
+        copy.remove(key());
+        return copy;
     }
 
     /** Returns a copy of {@code metadata} for a request that sets this key. */

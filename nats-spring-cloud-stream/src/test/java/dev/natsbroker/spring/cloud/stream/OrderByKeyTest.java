@@ -58,6 +58,25 @@ class OrderByKeyTest {
     }
 
     @Test
+    void shouldOrderByTheKeyOfTheSender() {
+        // given
+        properties.getExtension().setOrderBy("key");
+        properties.getExtension().setAckMode(AckMode.MANUAL);
+        QueueChannel input = fixture.receive("tills", "workers", properties);
+
+        // when
+        fixture.jetStream().to("tills").key("ann").payload("ann added").publish();
+        fixture.jetStream().to("tills").key("ann").payload("ann paid").publish();
+        fixture.jetStream().to("tills").key("bob").payload("bob added").publish();
+
+        // then
+        Message<?> first = nextMessage(input);
+        assertThat(next(input)).isEqualTo("bob added");
+        first.getHeaders().get(NatsHeaders.ACK, Ack.class).ack();
+        assertThat(next(input)).isEqualTo("ann paid");
+    }
+
+    @Test
     void shouldRefuseADestinationWithoutThePlaceholder() {
         assertThatThrownBy(() -> fixture.receive("baskets.*", "workers", properties))
                 .isInstanceOf(ProvisioningException.class)

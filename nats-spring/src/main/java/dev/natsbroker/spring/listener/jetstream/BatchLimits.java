@@ -34,7 +34,7 @@ final class BatchLimits {
         require(
                 settings,
                 "max_ack_pending of consumer '" + consumer.getName() + "' of stream '" + consumer.getStreamName() + "'",
-                consumer.getConsumerConfiguration().getMaxAckPending());
+                MessageKeyOrder.maxAckPendingOf(consumer.getConsumerConfiguration()));
     }
 
     /** The default size is no wish of the application, so a lower limit just takes precedence. */

@@ -1,10 +1,12 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.Difference;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +50,35 @@ final class ConsumerFields {
         if (wanted.mode() == DeliveryMode.PUSH) {
             builder.deliverGroup(deliverGroup(wanted));
         }
+        applyOrder(wanted, builder);
+    }
+
+    /** A consumer has one kind of order, and {@link MessageKeyOrder} changes the meaning of {@code max_ack_pending}. */
+    private static void applyOrder(ConsumerSettings wanted, ConsumerConfiguration.Builder builder) {
+        ConsumerConfiguration before = builder.build();
+        Map<String, String> metadata = before.getMetadata();
+        if (wanted.orderByKey()) {
+            builder.maxAckPending(1).metadata(BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT.without(metadata));
+            return;
+        }
+        if (contradictsParallelKeys(wanted, before)) {
+            if (wanted.maxAckPending() == null) {
+                builder.maxAckPending(MessageKeyOrder.maxAckPendingOf(before));
+            }
+            metadata = BrokerMetadata.PARALLEL_KEYS.without(metadata);
+            builder.metadata(metadata);
+        }
         KeyOrder order = KeyOrder.of(wanted);
         if (order != null) {
-            builder.metadata(order.addTo(builder.build().getMetadata()));
+            builder.metadata(order.addTo(metadata));
         }
+    }
+
+    /** With {@code maxAckPending = 1}, for example, a listener asks for the order of all messages. */
+    private static boolean contradictsParallelKeys(ConsumerSettings wanted, ConsumerConfiguration existing) {
+        return BrokerMetadata.PARALLEL_KEYS.configured(existing.getMetadata()) != null
+                && !wanted.orderByKey()
+                && (wanted.maxAckPending() != null || wanted.orderByToken() != null);
     }
 
     static @Nullable String deliverGroup(ConsumerSettings wanted) {
@@ -73,7 +100,11 @@ final class ConsumerFields {
                 wanted.startTime() == null ? null : wanted.startTime().toInstant());
         if (ackPolicy != AckPolicy.None) {
             found.check("ack_wait", existing.getAckWait(), wanted.ackWait());
-            found.check("max_ack_pending", existing.getMaxAckPending(), asLong(wanted.maxAckPending()));
+            if (wanted.orderByKey()) {
+                found.check("max_ack_pending (of each key, for orderBy)", existing.getMaxAckPending(), 1L);
+            } else {
+                found.check("max_ack_pending", existing.getMaxAckPending(), asLong(wanted.maxAckPending()));
+            }
         }
         found.check("max_deliver", existing.getMaxDeliver(), asLong(wanted.maxDeliver()));
         found.check("headers_only", existing.isHeadersOnly(), wanted.headersOnly());
@@ -81,6 +112,10 @@ final class ConsumerFields {
         found.check("inactive_threshold", existing.getInactiveThreshold(), wanted.inactiveThreshold());
         if (push && wanted.mode() == DeliveryMode.PUSH) {
             found.check("deliver_group", existing.getDeliverGroup(), deliverGroup(wanted));
+        }
+        if (contradictsParallelKeys(wanted, existing)) {
+            BrokerMetadata keys = BrokerMetadata.PARALLEL_KEYS;
+            found.check(keys.key(), keys.configured(existing.getMetadata()), "not set");
         }
         KeyOrder order = KeyOrder.of(wanted);
         Difference inOrder = order == null ? null : order.differenceFrom(existing);

@@ -29,6 +29,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     private final StreamDefinitions definitions;
     private final StreamProvisioning streams;
     private final @Nullable DeadLetterProvisioner deadLetters;
+    private final @Nullable MessageKeyOrder byKey;
 
     /** For a new consumer whose settings have none; null for the default of the server. */
     private final @Nullable Long maxAckPending;
@@ -46,6 +47,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
         this.settings = settings;
         this.ackPolicy = ackPolicy;
         this.maxAckPending = ackPolicy == AckPolicy.None ? null : maxAckPending;
+        this.byKey = settings.orderByKey() ? new MessageKeyOrder(settings, maxAckPending) : null;
         this.definitions = definitions;
         this.streams = new StreamProvisioning(connection, options, Provision.CREATE);
         this.deadLetters = deadLetterSubject == null || ackPolicy == AckPolicy.None
@@ -81,7 +83,9 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
      * @throws TopologyException if it is missing or does not match, and may not be created or updated
      */
     ConsumerInfo consumer() {
-        ConsumerInfo info = provision(settings);
+        ConsumerInfo found = provision(settings);
+        MessageKeyOrder keys = byKey;
+        ConsumerInfo info = keys == null ? found : ask(describe(settings), jetStream -> keys.align(jetStream, found));
         KeyOrder order = KeyOrder.of(settings);
         if (order != null) {
             order.requireInForce(info);
@@ -127,9 +131,10 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
         if (wanted.mode() == DeliveryMode.PUSH) {
             builder.deliverSubject(connection.createInbox()).flowControl(PushSource.HEARTBEAT);
         }
-        return deadLetters == null
-                ? jetStream.createConsumer(wanted.stream(), builder.build())
-                : deadLetters.create(jetStream, builder.build());
+        MessageKeyOrder.Creation creation = configuration -> deadLetters == null
+                ? jetStream.createConsumer(wanted.stream(), configuration)
+                : deadLetters.create(jetStream, configuration);
+        return byKey == null ? creation.create(builder.build()) : byKey.create(builder.build(), creation);
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param provision how the consumer is provisioned
  * @param inactiveThreshold how long the server retains an inactive consumer; null for no limit
  * @param orderByToken position of the subject token, from 1, whose messages are delivered one at a time for each value; null for none
+ * @param orderByKey whether the messages of each key are delivered one at a time; {@code maxAckPending} then limits the keys
  * @since 0.1.0
  */
 public record ConsumerSettings(
@@ -48,7 +49,8 @@ public record ConsumerSettings(
         @Nullable String description,
         Provision provision,
         @Nullable Duration inactiveThreshold,
-        @Nullable Integer orderByToken) {
+        @Nullable Integer orderByToken,
+        boolean orderByKey) {
     /** Validates that the settings are consistent. */
     public ConsumerSettings {
         filterSubjects = List.copyOf(filterSubjects);
@@ -74,6 +76,50 @@ public record ConsumerSettings(
         if (orderByToken != null) {
             KeyOrder.of(filterSubjects, orderByToken); // fails if the subjects have no such key
         }
+        if (orderByToken != null && orderByKey) {
+            throw new IllegalArgumentException("A listener on stream '" + stream + "' is ordered by token "
+                    + orderByToken + " and by the message key; choose one of them");
+        }
+    }
+
+    /** Creates settings for a consumer that is not ordered by the keys of its messages. */
+    public ConsumerSettings(
+            String stream,
+            @Nullable String consumer,
+            DeliveryMode mode,
+            List<String> filterSubjects,
+            @Nullable DeliverPolicy deliverPolicy,
+            @Nullable Long startSequence,
+            @Nullable ZonedDateTime startTime,
+            @Nullable Duration ackWait,
+            @Nullable Integer maxAckPending,
+            @Nullable Integer maxDeliver,
+            @Nullable Boolean headersOnly,
+            @Nullable ReplayPolicy replayPolicy,
+            @Nullable String deliverGroup,
+            @Nullable String description,
+            Provision provision,
+            @Nullable Duration inactiveThreshold,
+            @Nullable Integer orderByToken) {
+        this(
+                stream,
+                consumer,
+                mode,
+                filterSubjects,
+                deliverPolicy,
+                startSequence,
+                startTime,
+                ackWait,
+                maxAckPending,
+                maxDeliver,
+                headersOnly,
+                replayPolicy,
+                deliverGroup,
+                description,
+                provision,
+                inactiveThreshold,
+                orderByToken,
+                false);
     }
 
     /** Creates settings for a consumer that is not ordered by a key. */
@@ -188,6 +234,7 @@ public record ConsumerSettings(
         private Provision provision = Provision.CREATE;
         private @Nullable Duration inactiveThreshold;
         private @Nullable Integer orderByToken;
+        private boolean orderByKey;
 
         private Builder(String stream, @Nullable String consumer) {
             this.stream = stream;
@@ -286,6 +333,16 @@ public record ConsumerSettings(
             return this;
         }
 
+        /**
+         * Orders the messages that have the same key; that of a message without one is its subject. Works with every server.
+         *
+         * @since 0.5.0
+         */
+        public Builder orderByKey(boolean value) {
+            this.orderByKey = value;
+            return this;
+        }
+
         /** Builds the settings. */
         public ConsumerSettings build() {
             return new ConsumerSettings(
@@ -305,7 +362,8 @@ public record ConsumerSettings(
                     description,
                     provision,
                     inactiveThreshold,
-                    orderByToken);
+                    orderByToken,
+                    orderByKey);
         }
     }
 }

@@ -114,7 +114,7 @@ record DeadLetter(
         List<Map.Entry<String, List<String>>> own = headers == null
                 ? List.of()
                 : headers.entrySet().stream()
-                        .filter(header -> !PublishInstructions.contains(header.getKey()))
+                        .filter(header -> isPassedOn(header.getKey()))
                         .filter(header -> !header.getKey().equals(NatsHeaders.DEAD_LETTER_DOMAIN))
                         .sorted(Comparator.comparing(DeadLetter::isNotKey).thenComparing(DeadLetter::length))
                         .toList();
@@ -154,6 +154,13 @@ record DeadLetter(
             return false;
         }
         return true;
+    }
+
+    /** A dead letter stands for its original, so it keeps that one's way through earlier consumers, and its operation on a bucket. */
+    private static boolean isPassedOn(String header) {
+        return !PublishInstructions.staysBehind(header)
+                || header.equals("Nats-Dead-Letter-Path")
+                || header.equals("KV-Operation");
     }
 
     private static boolean isNotKey(Map.Entry<String, List<String>> header) {

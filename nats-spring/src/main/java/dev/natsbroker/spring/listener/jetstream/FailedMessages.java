@@ -90,6 +90,17 @@ final class FailedMessages {
         }
     }
 
+    /** Discards the state of all messages, so that each has all its attempts again. */
+    void clear() {
+        lock.lock();
+        try {
+            messages.clear();
+            empty = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Discards the state of a message that will not be redelivered. */
     void forget(Message message) {
         if (empty) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
 import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
@@ -107,7 +108,7 @@ final class Failures {
         }
         int calls = messages.countCall(delivery.message());
         try {
-            ErrorAction action = errorHandler.onFailure(delivery.message(), failure, calls);
+            ErrorAction action = errorHandler.onFailure(CopiedHeaders.mark(delivery.message()), failure, calls);
             return action instanceof ErrorAction.Retry && isLast(delivery) ? new ErrorAction.DeadLetter() : action;
         } catch (Throwable e) { // including errors: the thread must survive
             log.error("The error handler of listener '{}' failed on {}", listener, delivery, e);

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.ListenerMessageIds;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsMessage;
@@ -30,12 +31,14 @@ public final class InboxHandlers {
     private final Inbox inbox;
     private final String consumer;
     private final @Nullable Integer orderByToken;
+    private final boolean orderByKey;
 
     /** Creates the wrappers for a durable consumer. */
     public InboxHandlers(Inbox inbox, ConsumerSettings settings) {
         this.inbox = inbox;
         this.consumer = settings.stream() + "." + Objects.requireNonNull(settings.consumer(), "consumer");
         this.orderByToken = settings.orderByToken();
+        this.orderByKey = settings.orderByKey();
     }
 
     /** Wraps a method, whose results go to the outbox in the same transaction. */
@@ -43,13 +46,17 @@ public final class InboxHandlers {
         return (message, ack) -> handleOnce(List.of(message), List.of(0), (fresh, transaction) -> {
             for (Result result : method.invoke(message, ack)) {
                 transaction.publish(
-                        keyOf(message), new NatsMessage(result.subject(), null, result.headers(), result.payload()));
+                        keyOf(message, result),
+                        new NatsMessage(result.subject(), null, result.headers(), result.payload()));
             }
         });
     }
 
     /** Results keep the order that their messages have. */
-    private String keyOf(Message source) {
+    private String keyOf(Message source, Result result) {
+        if (orderByKey) {
+            return Objects.requireNonNullElse(MessageKeys.in(result.headers()), source.getSubject());
+        }
         return orderByToken == null
                 ? consumer
                 : consumer + "." + source.getSubject().split("\\.", -1)[orderByToken - 1];

@@ -38,6 +38,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private static final Logger log = LoggerFactory.getLogger(JetStreamConsumption.class);
 
     private static final Duration NOTHING_RUNS = Duration.ofSeconds(1);
+    private static final Duration HANDLERS_POLL = Duration.ofMillis(10);
 
     private final ConsumerSettings consumer;
     private final ListenerSettings settings;
@@ -234,10 +235,11 @@ final class JetStreamConsumption implements Recovery.Target {
     }
 
     private void use(ConsumerInfo info) {
-        if (batches) {
+        ConsumerConfiguration configuration = info.getConsumerConfiguration();
+        boolean isOneAtATime = consumer.orderByKey() && MessageKeyOrder.maxAckPendingOf(configuration) == 1;
+        if (batches && !isOneAtATime) {
             BatchLimits.check(info, settings);
         }
-        ConsumerConfiguration configuration = info.getConsumerConfiguration();
         serverDeadLetters.note(info);
         handlers.use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
@@ -288,6 +290,35 @@ final class JetStreamConsumption implements Recovery.Target {
     void resume() {
         paused = false;
         recovery.begin("it is resumed");
+    }
+
+    /** Runs {@code change} while nothing is received, and after the running handlers if they finish within {@code limit}. */
+    void interruptFor(Duration limit, Runnable change) {
+        lock.lock();
+        try {
+            close();
+            if (isAcknowledged(consumer, settings)) {
+                awaitHandlers(limit);
+            }
+            change.run();
+        } finally {
+            lock.unlock();
+            recovery.begin("it replays");
+        }
+    }
+
+    private void awaitHandlers(Duration limit) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        try {
+            boolean isStopped = false;
+            while (!isStopped && counters.inFlight.get() > 0 && deadline - System.nanoTime() > 0) {
+                isStopped = awaitStopped(HANDLERS_POLL);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NatsException(
+                    "Interrupted while waiting for the handlers of listener '" + settings.id() + "'", e);
+        }
     }
 
     /** Stops consuming; running handlers are interrupted after {@code limit}. */

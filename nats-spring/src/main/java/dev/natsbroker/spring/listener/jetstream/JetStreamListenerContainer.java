@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
+import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import io.nats.client.Connection;
 import io.nats.client.api.ConsumerInfo;
@@ -14,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
@@ -29,6 +32,8 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * @since 0.1.0
  */
 public final class JetStreamListenerContainer extends AbstractNatsListenerContainer {
+    private static final Logger log = LoggerFactory.getLogger(JetStreamListenerContainer.class);
+
     private final ConsumerSettings consumer;
     private final ListenerSettings settings;
     private final Worker.Handlers handlers;
@@ -75,7 +80,8 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
             throw new IllegalArgumentException("Listener '" + settings.id() + "' is ordered and has concurrency "
                     + settings.concurrency() + ": several handlers have no order, use 1");
         }
-        if (consumer.orderByToken() != null && !JetStreamConsumption.isAcknowledged(consumer, settings)) {
+        if ((consumer.orderByToken() != null || consumer.orderByKey())
+                && !JetStreamConsumption.isAcknowledged(consumer, settings)) {
             throw new IllegalArgumentException(
                     "Listener '" + settings.id() + "' is ordered by a key, which needs acknowledgements:"
                             + " use mode PULL or PUSH, and an ack mode other than NONE");
@@ -193,6 +199,29 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         if (running != null) {
             running.resume();
         }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>A durable consumer is reset, for all instances that share it, and also repeats its unacknowledged messages. This instance first returns
+     * its buffered messages, and waits up to the shutdown timeout for its running handlers. An {@link DeliveryMode#ORDERED} listener replays only
+     * in this instance, after its buffered messages. A paused listener stays paused.
+     */
+    @Override
+    public void replayFrom(Instant time) {
+        JetStreamConsumption running = consumption;
+        if (running == null) {
+            throw new IllegalStateException(
+                    "Listener '" + getId() + "' cannot replay, because it is not running; start it first");
+        }
+        Replay replay =
+                new Replay(getConnectionFactory().getConnection(), settings.jetStreamOptions(), consumer, position);
+        running.interruptFor(CurrentHandler.isOf(this) ? Duration.ZERO : settings.shutdownTimeout(), () -> {
+            replay.from(time);
+            failedMessages.clear();
+        });
+        log.info("Listener '{}' replays the {} from {}", getId(), consumer.describe(), time);
     }
 
     @Override

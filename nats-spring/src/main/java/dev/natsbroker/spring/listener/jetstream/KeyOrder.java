@@ -78,7 +78,7 @@ record KeyOrder(String filter, int wildcard) {
             throw new JetStreamException(
                     "The server does not order consumer '" + info.getName() + "' of stream '"
                             + info.getStreamName() + "' by key: " + KEY.key() + " = " + rules().toJson()
-                            + " is not in force. Set it on a server that supports it, or replace orderBy with maxAckPending = 1",
+                            + " is not in force. Set it on a server that supports it, or use orderBy = \"key\" or maxAckPending = 1",
                     0,
                     null);
         }

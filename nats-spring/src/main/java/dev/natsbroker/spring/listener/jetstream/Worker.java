@@ -4,6 +4,7 @@ import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
 import java.util.ArrayList;
@@ -83,6 +84,21 @@ final class Worker implements Runnable {
     record Handlers(
             @Nullable JetStreamMessageHandler single,
             @Nullable JetStreamBatchHandler batch) {
+
+        /** The arguments of a method are marked when they are resolved, which most methods never need. */
+        Handlers {
+            JetStreamMessageHandler one = single;
+            JetStreamBatchHandler many = batch;
+            if (one != null && !(one instanceof JetStreamMethodHandler)) {
+                single = (message, ack) -> one.onMessage(CopiedHeaders.mark(message), ack);
+            }
+            if (many != null && !(many instanceof JetStreamBatchMethodHandler)) {
+                batch = (messages, ack) -> {
+                    messages.forEach(CopiedHeaders::mark);
+                    many.onMessages(messages, ack);
+                };
+            }
+        }
 
         /** Called before the consumer's first message. */
         void use(ConsumerInfo consumer) {

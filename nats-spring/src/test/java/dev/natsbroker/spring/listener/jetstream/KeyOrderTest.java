@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.topology.Provision;
+import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -12,6 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyOrderTest {
+    private static final String PARALLEL_KEYS = "broker.in_force.parallel_keys";
+
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
 
@@ -50,6 +53,36 @@ class KeyOrderTest {
     void shouldNeedAcknowledgements() {
         assertThatThrownBy(() -> provision(consumer().orderByToken(2).mode(DeliveryMode.ORDERED)))
                 .hasMessageContaining("needs acknowledgements");
+    }
+
+    private ConsumerConfiguration update(ConsumerSettings.Builder consumer) throws Exception {
+        provision(consumer.provision(Provision.UPDATE));
+        provision(consumer.provision(Provision.VALIDATE));
+        return fixture.consumerInfo().getConsumerConfiguration();
+    }
+
+    @Test
+    void shouldOrderAnExistingConsumerByMessageKeysOnlyAfterAnUpdate() throws Exception {
+        fixture.createStream();
+        provision(consumer().orderByToken(2));
+
+        assertThatThrownBy(() -> provision(consumer().orderByKey(true))).hasMessageContaining("for orderBy) is 1000");
+        assertThatThrownBy(() -> provision(consumer().orderByKey(true).provision(Provision.NONE)))
+                .hasMessageContaining("does not order its messages by key");
+        assertThat(update(consumer().orderByKey(true)).getMetadata()).containsEntry(PARALLEL_KEYS, "1000");
+        assertThat(update(consumer().orderByKey(true).maxAckPending(70)).getMetadata())
+                .containsEntry(PARALLEL_KEYS, "70");
+        assertThat(update(consumer().orderByToken(2)).getMaxAckPending()).isEqualTo(70);
+    }
+
+    @Test
+    void shouldNotTakeParallelKeysForTheOrderOfAllMessages() throws Exception {
+        fixture.createStream();
+        provision(consumer().orderByKey(true));
+
+        assertThatThrownBy(() -> provision(consumer().maxAckPending(1)))
+                .hasMessageContaining("broker.parallel_keys is 1000");
+        assertThat(update(consumer().maxAckPending(1)).getMetadata()).doesNotContainKey(PARALLEL_KEYS);
     }
 
     @Test

@@ -63,6 +63,7 @@ record GroupConsumer(Source source, String name, boolean anonymous, NatsConsumer
         consumer.maxAckPending(properties.getMaxAckPending());
         consumer.maxDeliver(properties.getMaxDeliver());
         consumer.orderByToken(source.orderByToken());
+        consumer.orderByKey(source.orderByToken() == null && "key".equals(properties.getOrderBy()));
         if (anonymous) {
             // its name is new
             consumer.provision(Provision.CREATE).inactiveThreshold(properties.getInactiveThreshold());

@@ -39,7 +39,7 @@ public class NatsConsumerProperties {
     /** Maximum number of deliveries of a message. Guards against messages that crash the process. */
     private @Nullable Integer maxDeliver;
 
-    /** Placeholder of the destination whose messages are handled one at a time, in order, for each value. */
+    /** By what messages are ordered: 'key' for their keys, or a placeholder of the destination. */
     private @Nullable String orderBy;
 
     /** Maximum number of messages held by an instance. */

@@ -143,7 +143,8 @@ public final class NatsProvisioner
             String pattern, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
         NatsConsumerProperties extension = properties.getExtension();
         Integer orderByToken = positionOfKey(pattern, extension.getOrderBy());
-        String destination = orderByToken == null ? pattern : subject(pattern).subject();
+        String destination =
+                StringUtils.hasText(extension.getOrderBy()) ? subject(pattern).subject() : pattern;
         requireSubject(destination, !properties.isPartitioned());
         StreamWish wish = properties.isPartitioned()
                 ? StreamWish.ofPartition(
@@ -166,9 +167,12 @@ public final class NatsProvisioner
         }
         SubjectPattern pattern = subject(destination);
         if (!pattern.variableNames().contains(orderBy)) {
+            if (orderBy.equals("key")) {
+                return null; // the keys of the messages
+            }
             throw new ProvisioningException(
                     "Destination '" + destination + "' has order-by, and needs the placeholder {" + orderBy
-                            + "} in place of the token that is the key");
+                            + "} in place of the token that is the key; or set order-by to 'key', for the key that the sender states");
         }
         return pattern.positionOf(orderBy);
     }

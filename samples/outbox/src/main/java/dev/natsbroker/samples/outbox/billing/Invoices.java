@@ -22,7 +22,7 @@ class Invoices {
         this.invoices = new SimpleJdbcInsert(database).withTableName("invoices").usingGeneratedKeyColumns("id");
     }
 
-    @JetStreamListener(stream = "ORDERS", consumer = "billing", inbox = "true")
+    @JetStreamListener(stream = "ORDERS", consumer = "billing", orderBy = "key", inbox = "true")
     @SendTo("invoices.written")
     Invoice bill(Order order) {
         int id = invoices.executeAndReturnKey(Map.of("order_id", order.id(), "amount", order.amount()))

@@ -33,7 +33,7 @@ class Orders {
         }
     }
 
-    @JetStreamListener(stream = "INVOICES", consumer = "shop", inbox = "true")
+    @JetStreamListener(stream = "INVOICES", consumer = "shop", orderBy = "key", inbox = "true")
     void on(Invoice invoice) {
         database.update("UPDATE orders SET invoice = ? WHERE id = ?", invoice.id(), invoice.order());
         log.info("shop: order {} has invoice {}", invoice.order(), invoice.id());

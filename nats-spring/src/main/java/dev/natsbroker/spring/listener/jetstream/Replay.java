@@ -1,0 +1,147 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import dev.natsbroker.spring.client.JetStreamApi;
+import dev.natsbroker.spring.core.JetStreamException;
+import dev.natsbroker.spring.core.JetStreamFailures;
+import dev.natsbroker.spring.core.StreamPosition;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.DeliverPolicy;
+import io.nats.client.api.StreamInfo;
+import io.nats.client.support.JsonValueUtils;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Objects;
+
+/** Moves a listener's consumer back to a time. It never moves forward, which would skip messages. Immutable; calls block. */
+final class Replay {
+    private static final int NO_MESSAGE = 10037;
+    private static final int INVALID_RESET = 10204;
+
+    /** As the sequence of a reset, this is the first unacknowledged message. */
+    private static final long ACK_FLOOR = 0;
+
+    private final Connection connection;
+    private final JetStreamOptions options;
+    private final ConsumerSettings consumer;
+    private final StreamPosition position;
+
+    Replay(Connection connection, JetStreamOptions options, ConsumerSettings consumer, StreamPosition position) {
+        this.connection = connection;
+        this.options = options;
+        this.consumer = consumer;
+        this.position = position;
+    }
+
+    /** The listener must not be receiving. */
+    void from(Instant time) {
+        String what = "Replaying the " + consumer.describe() + " from " + time;
+        try {
+            JetStreamManagement jetStream = connection.jetStreamManagement(options);
+            if (consumer.mode() == DeliveryMode.ORDERED) {
+                rewind(jetStream, time);
+            } else {
+                reset(jetStream, time, what);
+            }
+        } catch (JetStreamApiException e) {
+            throw e.getApiErrorCode() == INVALID_RESET
+                    ? new JetStreamException(
+                            what + " was rejected: " + e.getErrorDescription()
+                                    + ". A consumer cannot go back before its start, and not at all with a deliver policy"
+                                    + " of new or last; use a new consumer with a start time",
+                            INVALID_RESET,
+                            e)
+                    : JetStreamFailures.refused(what, e);
+        } catch (IOException e) {
+            throw JetStreamFailures.unanswered(what, JetStreamApi.bind(connection, options), e);
+        }
+    }
+
+    /** The first sequence that is not older than {@code time}, which may be that of the next message. */
+    private long sequenceAt(JetStreamManagement jetStream, StreamInfo stream, Instant time)
+            throws IOException, JetStreamApiException {
+        long next = stream.getStreamState().getLastSequence() + 1;
+        ZonedDateTime first = stream.getStreamState().getFirstTime();
+        ZonedDateTime last = stream.getStreamState().getLastTime();
+        // Servers count nanoseconds, in which the earliest and the latest instants overflow.
+        if (first == null || last == null || time.isAfter(last.toInstant())) {
+            return next;
+        }
+        if (!time.isAfter(first.toInstant())) {
+            return Math.max(1, stream.getStreamState().getFirstSequence());
+        }
+        try {
+            return jetStream
+                    .getFirstMessage(consumer.stream(), time.atZone(ZoneOffset.UTC))
+                    .getSeq();
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() == NO_MESSAGE) {
+                return next;
+            }
+            throw e;
+        }
+    }
+
+    /** An ordered consumer is created again at its position. */
+    private void rewind(JetStreamManagement jetStream, Instant time) throws IOException, JetStreamApiException {
+        StreamInfo stream = jetStream.getStreamInfo(consumer.stream());
+        position.follow(stream);
+        if (position.next() == StreamPosition.NOT_BEGUN) {
+            position.beginAfter(startOf(jetStream, stream) - 1);
+        }
+        position.rewindTo(sequenceAt(jetStream, stream, time));
+    }
+
+    /** Where an ordered consumer that has delivered nothing yet would begin, or earlier. */
+    private long startOf(JetStreamManagement jetStream, StreamInfo stream) throws IOException, JetStreamApiException {
+        return switch (Objects.requireNonNullElse(consumer.deliverPolicy(), DeliverPolicy.All)) {
+            case New -> stream.getStreamState().getLastSequence() + 1;
+            case ByStartSequence -> Objects.requireNonNull(consumer.startSequence());
+            case ByStartTime ->
+                sequenceAt(
+                        jetStream,
+                        stream,
+                        Objects.requireNonNull(consumer.startTime()).toInstant());
+            case All, Last, LastPerSubject -> 1;
+        };
+    }
+
+    /** A reset discards the unacknowledged messages, so it goes back at least to the first of them. */
+    private void reset(JetStreamManagement jetStream, Instant time, String what)
+            throws IOException, JetStreamApiException {
+        long sequence = sequenceAt(jetStream, jetStream.getStreamInfo(consumer.stream()), time);
+        ConsumerInfo info = jetStream.getConsumerInfo(consumer.stream(), name());
+        if (sequence > info.getDelivered().getStreamSequence()) {
+            return;
+        }
+        // The ack floor may have risen meanwhile, and is reported as 0 before the first ack.
+        if (sequence <= info.getAckFloor().getStreamSequence() || sequence < reset(jetStream, ACK_FLOOR, what)) {
+            reset(jetStream, sequence, what);
+        }
+    }
+
+    /** Returns the sequence at which the consumer continues. */
+    private long reset(JetStreamManagement jetStream, long sequence, String what) throws JetStreamApiException {
+        try {
+            ConsumerInfo response = jetStream.resetConsumer(consumer.stream(), name(), sequence);
+            return JsonValueUtils.readLong(response.getJv(), "reset_seq", sequence);
+        } catch (IOException e) {
+            throw new JetStreamException(
+                    what + " got no response: " + e.getMessage()
+                            + ". It needs a server that can reset consumers, such as nats-server 2.14,"
+                            + " and the permission to publish to " + options.getPrefix()
+                            + "CONSUMER.RESET." + consumer.stream() + "." + name(),
+                    0,
+                    e);
+        }
+    }
+
+    private String name() {
+        return Objects.requireNonNull(consumer.consumer(), "consumer");
+    }
+}
