@@ -28,13 +28,25 @@ may_install() {
   [[ ${CI:-} == true && $(id -u) -eq 0 ]]
 }
 
+# Runs a command that uses APT. Checks in the background do so too, and APT fails at once if its lists or downloads are locked.
+in_turn_for_apt() {
+  mkdir -p "$cache"
+  (
+    flock 9
+    "$@" 9>&- # a service that a package starts must not keep the lock
+  ) 9>"$cache/apt.lock"
+}
+
+update_and_install() {
+  apt-get update -qq || true # one unreachable source does not matter, and the next command notices if it does
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=600 -o Acquire::Retries=3 "$@" >/dev/null
+}
+
 # Returns 1 if it may not, or cannot, install packages of Debian.
 install_packages() {
   may_install && command -v apt-get >/dev/null || return 1
   echo "ci: installing $*"
-  apt-get update -qq || true # one unreachable source does not matter, and the next command notices if it does
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=600 -o Acquire::Retries=3 "$@" \
-    >/dev/null || fail "$* could not be installed"
+  in_turn_for_apt update_and_install "$@" || { sleep 10 && in_turn_for_apt update_and_install "$@"; } || fail "$* could not be installed"
 }
 
 # The same for conda-forge, into the directory $1 of the cache. That needs no rights, and changes nothing else on the machine.
