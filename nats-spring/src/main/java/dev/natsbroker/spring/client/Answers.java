@@ -163,7 +163,7 @@ final class Answers {
 
     /** If the message is the first, the one that the stream misses has been given up, and there is nothing to wait for. */
     private static void goBackFrom(PendingPublish publish, StreamQueue queue, long now) {
-        if (publish.previous == null) {
+        if (publish.previous == null || queue.isStalled()) {
             queue.restart(now);
         } else {
             queue.pause(now);
@@ -194,9 +194,7 @@ final class Answers {
             return;
         }
         ProducerSession session = queue.session();
-        if (session != null
-                && refusal.cause() == Cause.NO_RESPONDERS
-                && publish.message().timeouts().outlastsOutage()) {
+        if (session != null && refusal.cause() == Cause.NO_RESPONDERS) {
             checkSubject(session, publish.subject());
         }
         for (PendingPublish each : queue.toList()) {

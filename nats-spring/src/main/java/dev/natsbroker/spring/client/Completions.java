@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -19,15 +17,15 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  */
 final class Completions {
     private static final int ALL = Integer.MAX_VALUE;
+    private static final int SUBMITTERS_MAX = 64;
 
     /** Each group holds one permit until all its callers are told. */
     private final Permits idle = new Permits();
 
     private final Executor ownThreads;
-    /** The groups for executors of the application, in order, and how many there are. */
-    private final Queue<Group> toSubmit = new ConcurrentLinkedQueue<>();
+    /** An application's executor may block, or run a task at once that waits for a publish, and this thread may be needed for its answer. */
+    private final Executor submitters = new GrowingThreads(1, SUBMITTERS_MAX, Duration.ofSeconds(1));
 
-    private final AtomicInteger submitting = new AtomicInteger();
     private List<Group> collected = new ArrayList<>();
 
     /** {@code ownThreads} also stand in for an executor of the application that has been shut down. */
@@ -69,18 +67,6 @@ final class Completions {
         }
     }
 
-    /** An application's executor may block, or run a task at once that waits for a publish, and this thread may be needed for its answer. */
-    private void submitLater(Group group) {
-        toSubmit.add(group);
-        if (submitting.getAndIncrement() == 0) {
-            ownThreads.execute(() -> {
-                do {
-                    toSubmit.remove().submit();
-                } while (submitting.decrementAndGet() > 0);
-            });
-        }
-    }
-
     /**
      * Outcomes that share their tasks. A task tells callers until none is left, but first submits another one, which takes over if a caller
      * blocks.
@@ -101,7 +87,7 @@ final class Completions {
             } else if (isShareable(executor)) {
                 submit();
             } else {
-                submitLater(this);
+                submitters.execute(this::submit);
             }
         }
 

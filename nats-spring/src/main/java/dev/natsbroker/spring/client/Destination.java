@@ -1,9 +1,15 @@
 package dev.natsbroker.spring.client;
 
+import org.jspecify.annotations.Nullable;
+
 /** A subject that has pending messages and no session, and what is known of its stream. Owned by {@link PlainQueues}. */
 final class Destination {
+    /** A stream or a subject. */
+    record Group(boolean isStream, String name) {}
+
     private final String subject;
     private StreamLookup.Answer known = StreamLookup.Answer.UNKNOWN;
+    private @Nullable Group group;
     private boolean isAsked;
     private int pending;
     private long lastStored;
@@ -38,10 +44,13 @@ final class Destination {
         }
     }
 
-    /** Names the messages with which those of the subject stay in order: those of its stream, or else only its own. */
-    String group() {
-        String stream = known.stream();
-        return stream == null ? "subject " + subject : stream;
+    /** Names the messages with which those of the subject stay in order: those of its stream, or else only its own. It does not change. */
+    Group group() {
+        if (group == null) {
+            String stream = known.stream();
+            group = stream == null ? new Group(false, subject) : new Group(true, stream);
+        }
+        return group;
     }
 
     void retain() {

@@ -29,6 +29,8 @@ public final class ErrorCodes {
     /** The expected sequence cannot be checked while an earlier message is being replicated. */
     public static final int WRONG_LAST_SEQUENCE_FOR_NOW = 10164;
 
+    public static final int INVALID_RESET = 10204;
+
     /** The stream lacks an earlier message of the producer. */
     static final int PRODUCER_GAP = 11001;
     /** The stream has not stored this message of the producer, and has stored later ones. */

@@ -37,13 +37,14 @@ final class Patience {
 
     /** Whether the message's subject is known to have no stream, so that it should not take the room of others. */
     boolean isFutile(PendingPublish publish) {
-        return knowledgeOf(publish) == StreamLookup.Knowledge.NO_STREAM && !mayHaveStream(publish);
+        return knowledgeOf(publish) == StreamLookup.Knowledge.NO_STREAM;
     }
 
     private boolean mayHaveStream(PendingPublish publish) {
         return switch (knowledgeOf(publish)) {
             case UNKNOWN, STREAM -> true;
-            case NO_STREAM, UNDISCLOSED -> sessions.hasBeenAcknowledged(publish.subject());
+            case NO_STREAM -> false;
+            case UNDISCLOSED -> sessions.mayHaveBeenAcknowledged(publish.subject());
         };
     }
 

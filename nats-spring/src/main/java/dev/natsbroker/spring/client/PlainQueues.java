@@ -36,15 +36,18 @@ final class PlainQueues {
     }
 
     private final PublishQueue.Port port;
+    private final Sessions sessions;
     private final StreamQueue shared = new StreamQueue(null);
-    private final Map<String, StreamQueue> sorted = new LinkedHashMap<>();
+    private final Map<Destination.Group, StreamQueue> sorted = new LinkedHashMap<>();
+    private final Map<KeyChain, PendingPublish> lastSortedOfKey = new HashMap<>();
     private final Set<StreamQueue> single = new LinkedHashSet<>();
     private final Map<String, Destination> destinations = new HashMap<>();
     private final Map<String, Stored> lastStoredByStream = new HashMap<>();
     private long lastStored;
     private int lookups;
 
-    PlainQueues(PublishQueue.Port port) {
+    PlainQueues(PublishQueue.Port port, Sessions sessions) {
+        this.sessions = sessions;
         this.port = port;
     }
 
@@ -88,6 +91,7 @@ final class PlainQueues {
             single.remove(queue);
             return;
         }
+        lastSortedOfKey.remove(publish.chain(), publish);
         if (destination.release()) {
             destinations.remove(destination.subject());
         }
@@ -115,7 +119,7 @@ final class PlainQueues {
         for (PendingPublish next = shared.first();
                 next != null && destinationOf(next).isResolved();
                 next = shared.first()) {
-            StreamQueue queue = sorted.computeIfAbsent(destinationOf(next).group(), group -> new StreamQueue(null));
+            StreamQueue queue = sortedQueueOf(next);
             if (queue.isEmpty() && next.attempts() > 0) {
                 queue.stallLike(shared);
             }
@@ -124,6 +128,18 @@ final class PlainQueues {
             changed.add(queue);
         }
         return changed;
+    }
+
+    /** A message follows the one before it of its key, unless they are known to be for different streams. */
+    private StreamQueue sortedQueueOf(PendingPublish publish) {
+        Destination.Group group = destinationOf(publish).group();
+        KeyChain chain = publish.chain();
+        PendingPublish before = chain == null ? null : lastSortedOfKey.put(chain, publish);
+        if (before != null
+                && !(group.isStream() && destinationOf(before).group().isStream())) {
+            return Objects.requireNonNull(before.queue());
+        }
+        return sorted.computeIfAbsent(group, any -> new StreamQueue(null));
     }
 
     /** Takes time in proportion to the size of the shared queue. */
@@ -135,9 +151,27 @@ final class PlainQueues {
             Destination destination = destinationOf(each);
             if (destination.beginLookup()) {
                 lookups++;
-                port.lookUp(destination.subject(), (answer, now) -> resolved(destination, answer));
+                port.lookUp(destination.subject(), (answer, now) -> found(destination, answer));
             }
         }
+    }
+
+    /** A lookup cannot find a stream of another account or domain. It is believed if it finds the one that has acknowledged such a subject. */
+    private void found(Destination destination, StreamLookup.Answer answer) {
+        String acknowledged = sessions.acknowledgedLike(destination.subject());
+        if (answer.knowledge() != StreamLookup.Knowledge.NO_STREAM || acknowledged == null) {
+            resolved(destination, answer);
+            return;
+        }
+        port.lookUp(
+                acknowledged,
+                (other, now) -> resolved(
+                        destination,
+                        switch (other.knowledge()) {
+                            case STREAM -> answer;
+                            case UNKNOWN -> other;
+                            case NO_STREAM, UNDISCLOSED -> StreamLookup.Answer.UNDISCLOSED;
+                        }));
     }
 
     private void resolved(Destination destination, StreamLookup.Answer answer) {

@@ -76,6 +76,7 @@ public final class Producer {
     private final ServerLink link;
     private State state = State.NEW;
     private boolean isTicking;
+    private long advancedAt;
 
     /** Whether a flush is scheduled, as it is while a pack waits. Read without the lock. */
     private volatile boolean isLingering;
@@ -89,6 +90,7 @@ public final class Producer {
         this.lookup = new StreamLookup(connection, settings.options());
         this.window = new PublishWindow(scheduler.nanoTime());
         this.sender = new PackingSender(connection, settings.isFiltered());
+        this.advancedAt = scheduler.nanoTime();
         this.link = new ServerLink(connection);
     }
 
@@ -120,7 +122,7 @@ public final class Producer {
             PublishOutcome result;
             // Also keeps the time, so that the call ends even if the scheduler's threads are busy or gone.
             while ((result = outcome.poll(Retries.PAUSE.toNanos(), TimeUnit.NANOSECONDS)) == null) {
-                update(this::advance);
+                update(this::advanceIfOverdue);
             }
             return result;
         } catch (InterruptedException e) {
@@ -268,7 +270,14 @@ public final class Producer {
         advance(now);
     }
 
+    private void advanceIfOverdue(long now) {
+        if (now - advancedAt >= TICK.toNanos() || link.isClosed()) {
+            advance(now);
+        }
+    }
+
     private void advance(long now) {
+        advancedAt = now;
         if (link.isClosed()) {
             queue.abandon(now);
             return;

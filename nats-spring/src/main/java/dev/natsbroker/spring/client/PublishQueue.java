@@ -55,7 +55,7 @@ final class PublishQueue {
 
     PublishQueue(Port port, SipHash ownKey) {
         this.port = port;
-        this.plain = new PlainQueues(port);
+        this.plain = new PlainQueues(port, sessions);
         this.ledger = new PublishLedger(port, plain);
         this.patience = new Patience(port, sessions);
         this.attempts = new Attempts(port, ledger, sessions, plain, ownKey);

@@ -23,11 +23,14 @@ final class Sessions {
 
     private record Route(String filter, ProducerSession session) {}
 
+    /** A subject that was acknowledged without a session, and when to ask for one again. */
+    private record Declined(String subject, long until) {}
+
     private final Map<Long, ProducerSession> byName = new LinkedHashMap<>();
     /** By the part of the filter before its first wildcard. */
     private final Map<String, List<Route>> routes = new HashMap<>();
-    /** The first tokens of subjects that were acknowledged without a session, and when to ask again. */
-    private final Map<String, Long> declined = new HashMap<>();
+    /** By the first token of the subject. */
+    private final Map<String, Declined> declined = new HashMap<>();
 
     private @Nullable Route lastRoute;
     private long allDeclinedAt;
@@ -100,11 +103,11 @@ final class Sessions {
 
     /** Whether the next message to a subject without a session should ask for one. */
     boolean isWorthAsking(String subject, long now) {
-        Long until = declined.get(firstToken(subject));
-        if (until == null && declined.size() == DECLINED_MAX) {
-            until = allDeclinedAt + DECLINED_FOR;
+        Declined like = declined.get(firstToken(subject));
+        if (like != null) {
+            return now - like.until >= 0;
         }
-        return until == null || now - until >= 0;
+        return declined.size() < DECLINED_MAX || now - allDeclinedAt >= DECLINED_FOR;
     }
 
     /** Notes that a stream has acknowledged the subject, and that no session leads there. */
@@ -121,13 +124,20 @@ final class Sessions {
     private void remember(String subject, long until) {
         String token = firstToken(subject);
         if (declined.size() < DECLINED_MAX || declined.containsKey(token)) {
-            declined.put(token, until);
+            declined.put(token, new Declined(subject, until));
         }
     }
 
-    /** Whether a stream has acknowledged such a subject. One in another account or domain is known in no other way. */
-    boolean hasBeenAcknowledged(String subject) {
-        return declined.size() == DECLINED_MAX || declined.containsKey(firstToken(subject));
+    /** A subject with the same first token that a stream has acknowledged without a session; null if there is none. */
+    @Nullable
+    String acknowledgedLike(String subject) {
+        Declined like = declined.get(firstToken(subject));
+        return like == null ? null : like.subject;
+    }
+
+    /** Whether a stream may have acknowledged such a subject. One that lookups cannot find is known in no other way. */
+    boolean mayHaveBeenAcknowledged(String subject) {
+        return declined.size() == DECLINED_MAX || acknowledgedLike(subject) != null;
     }
 
     static boolean anyMatches(List<String> filters, String subject) {

@@ -26,7 +26,7 @@ final class StreamLookup {
         STREAM,
         /** There is none in this account and domain. */
         NO_STREAM,
-        /** The server does not tell this client. */
+        /** The server does not tell this client, or cannot know. */
         UNDISCLOSED
     }
 

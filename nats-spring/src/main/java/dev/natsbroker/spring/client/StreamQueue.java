@@ -18,7 +18,7 @@ import org.springframework.util.backoff.BackOffExecution;
  * <pre>
  *   FLOWING ── refusal, silence or a new connection ──► STALLED
  *      ▲                                                   │
- *      └── the pause is over; without a session, also nothing is under way
+ *      └── the pause is over, and what was under way has been answered
  * </pre>
  */
 final class StreamQueue {
@@ -46,6 +46,7 @@ final class StreamQueue {
     private int window = Integer.MAX_VALUE;
     private long lastNumberSent;
     private long resumeAt;
+    private long lastRefusedAt;
     /** Null while the stream answers. */
     private @Nullable BackOffExecution pauses;
 
@@ -77,6 +78,10 @@ final class StreamQueue {
             all.add(each);
         }
         return all;
+    }
+
+    boolean isStalled() {
+        return state == State.STALLED;
     }
 
     boolean hasUnderWay() {
@@ -136,14 +141,21 @@ final class StreamQueue {
     @Nullable
     PendingPublish due(long now) {
         if (state == State.STALLED) {
-            // Without a session, only the answers can tell whether a later message has been stored.
-            if (now - resumeAt < 0 || (session == null && underWay > 0)) {
+            if (now - resumeAt < 0 || (underWay > 0 && awaitsAnswers(now))) {
                 return null;
             }
             goBack();
         }
         PendingPublish next = unsent;
         return next != null && underWay < window && (next.previous == null || mayFollow(next)) ? next : null;
+    }
+
+    /**
+     * Without a session, only the answers can tell whether a later message has been stored. With one they merely spare a message the doubt, so
+     * they are awaited only while they keep coming.
+     */
+    private boolean awaitsAnswers(long now) {
+        return session == null || now - lastRefusedAt < Retries.PAUSE.toNanos();
     }
 
     private boolean mayFollow(PendingPublish next) {
@@ -211,6 +223,7 @@ final class StreamQueue {
 
     /** Stalls for a pause, since the stream is unavailable. */
     void pause(long now) {
+        lastRefusedAt = now;
         if (state == State.FLOWING || pauses == null) {
             pauses = pauses == null ? Retries.STEADY.start() : pauses;
             state = State.STALLED;
@@ -220,6 +233,7 @@ final class StreamQueue {
 
     /** Stalls without a pause. */
     void restart(long now) {
+        lastRefusedAt = now;
         if (state == State.FLOWING && first != null) {
             state = State.STALLED;
             resumeAt = now;

@@ -65,6 +65,18 @@ class CompletionsTest {
     }
 
     @Test
+    @Tag("full")
+    void shouldLetAnActionOnAnExecutorWithoutThreadsWaitForALaterOutcome() {
+        List<Caller> messages = messages(2, Runnable::run);
+        CompletableFuture<Boolean> second = messages.get(1).result().handle((ack, failure) -> true);
+        CompletableFuture<Boolean> first = messages.get(0).result().handle((ack, failure) -> second.join());
+
+        endTogether(messages);
+
+        assertThat(first).succeedsWithin(LIMIT);
+    }
+
+    @Test
     void shouldCompleteOnAnExecutorThatBlocksWhileItIsBusy() {
         SimpleAsyncTaskExecutor throttled = new SimpleAsyncTaskExecutor();
         throttled.setDaemon(true);

@@ -90,15 +90,18 @@ class ProducerSessionTest extends QueueFixture {
         publishWithKey("ann", "a.1");
         publishWithKey("ann", "a.1");
         publishWithKey("bob", "a.1");
-        assertSent(1, 2, 3);
+        publishWithKey("ann", "a.1");
+        assertSent(1, 2, 3, 4);
 
         refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
-        refuse(409, GAP, 2);
-
+        refuse(409, GAP, 2, 3, 4);
         assertSent(3);
+        store(3);
+
         assertThat(lastSent.get(3).stamp().behind()).isZero();
         assertFailed(1, Verdict.REFUSED, Cause.ERROR);
         assertFailed(2, Verdict.REFUSED_FOR_NOW, Cause.BEHIND_FAILURE);
+        assertFailed(4, Verdict.REFUSED_FOR_NOW, Cause.BEHIND_FAILURE);
     }
 
     @Test

@@ -86,6 +86,44 @@ class PublishQueueTest extends QueueFixture {
     }
 
     @Test
+    void shouldKeepTheOrderOfASubjectAndOfAKeyWhoseStreamIsNotDisclosed() {
+        publish("a.1", "a.1", "a.1", "a.1");
+        noResponders(1, 2, 3, 4);
+        publishWithKey("ann", "a.1");
+        publishWithKey("ann", "a.2");
+        queue.advance(now);
+        answerLookups(subject -> StreamLookup.Answer.UNDISCLOSED);
+        wire.clear();
+
+        pause();
+        store(1);
+        publish("a.1");
+
+        assertSent(1, 2, 3);
+    }
+
+    @Test
+    void shouldTellAMistypedSubjectFromOneWhoseStreamIsInAnotherAccount() {
+        timeouts = DELIVERY;
+        isClustered = false;
+        publish("a.mistyped", "b.imported");
+
+        for (int attempt = 0; attempt < 10; attempt++) {
+            for (Sent sent = wire.poll(); sent != null; sent = wire.poll()) {
+                noResponders(sent);
+            }
+            queue.advance(now);
+            while (hasLookups()) {
+                answerLookups(subject ->
+                        subject.equals("a.first") ? StreamLookup.Answer.of("a") : StreamLookup.Answer.NO_STREAM);
+            }
+            pause();
+        }
+
+        assertThat(failed).containsOnlyKeys(1);
+    }
+
+    @Test
     void shouldNotLetASubjectWithoutAStreamFillTheQueue() {
         publish("x.1");
         noResponders(1);
@@ -125,9 +163,8 @@ class PublishQueueTest extends QueueFixture {
             }
             pause();
             answerLookups();
-            assertThat(failed.containsKey(1))
-                    .isEqualTo(failed.containsKey(1)
-                            || now > DELIVERY.withoutStream().toNanos());
+            assertThat(failed.containsKey(1) || !(now > DELIVERY.withoutStream().toNanos()))
+                    .isTrue();
             assertThat(!failed.containsKey(2)
                             || now > DELIVERY.total().minusSeconds(1).toNanos())
                     .isTrue();

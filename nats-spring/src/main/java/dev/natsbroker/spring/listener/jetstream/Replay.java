@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
@@ -20,8 +21,6 @@ import java.util.Objects;
 
 /** Moves a listener's consumer back to a time. It never moves forward, which would skip messages. Immutable; calls block. */
 final class Replay {
-    private static final int NO_MESSAGE = 10037;
-    private static final int INVALID_RESET = 10204;
 
     /** As the sequence of a reset, this is the first unacknowledged message. */
     private static final long ACK_FLOOR = 0;
@@ -49,12 +48,12 @@ final class Replay {
                 reset(jetStream, time, what);
             }
         } catch (JetStreamApiException e) {
-            throw e.getApiErrorCode() == INVALID_RESET
+            throw e.getApiErrorCode() == ErrorCodes.INVALID_RESET
                     ? new JetStreamException(
                             what + " was rejected: " + e.getErrorDescription()
                                     + ". A consumer cannot go back before its start, and not at all with a deliver policy"
                                     + " of new or last; use a new consumer with a start time",
-                            INVALID_RESET,
+                            ErrorCodes.INVALID_RESET,
                             e)
                     : JetStreamFailures.refused(what, e);
         } catch (IOException e) {
@@ -80,7 +79,7 @@ final class Replay {
                     .getFirstMessage(consumer.stream(), time.atZone(ZoneOffset.UTC))
                     .getSeq();
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() == NO_MESSAGE) {
+            if (e.getApiErrorCode() == ErrorCodes.NO_MESSAGE) {
                 return next;
             }
             throw e;

@@ -1,0 +1,119 @@
+package dev.natsbroker.spring.client;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs tasks that may block, on as few threads as possible. Those suffice while they make progress, so a burst of tasks does not create a thread
+ * for each. If tasks are queued and none has started for a while, all threads are assumed to be blocked, possibly on a task in this queue, and
+ * their number is doubled. Threads terminate when idle. Thread-safe.
+ */
+public final class GrowingThreads implements Executor {
+    private static final Logger log = LoggerFactory.getLogger(GrowingThreads.class);
+    private static final long KEEP_ALIVE_SECONDS = 10;
+
+    private final AtomicInteger created = new AtomicInteger();
+    private final Executor threads = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this::thread);
+    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger workers = new AtomicInteger();
+    private final AtomicInteger begun = new AtomicInteger();
+    private final AtomicBoolean watched = new AtomicBoolean();
+
+    private final int usual;
+    private final int most;
+    private final Duration stall;
+
+    /** Starts up to {@code usual} threads on demand, and up to {@code most} when no task has started for {@code stall}. */
+    public GrowingThreads(int usual, int most, Duration stall) {
+        this.usual = usual;
+        this.most = most;
+        this.stall = stall;
+    }
+
+    private Thread thread(Runnable work) {
+        Thread thread = new Thread(work, "nats-reply-" + created.incrementAndGet());
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        waiting.add(task);
+        if (!addWorker(usual)) {
+            watch();
+        }
+    }
+
+    /** Adds a worker if there are fewer than {@code limit}; returns whether it did. */
+    private boolean addWorker(int limit) {
+        boolean added = takePlace(limit);
+        if (added) {
+            threads.execute(this::work);
+        }
+        return added;
+    }
+
+    private boolean takePlace(int limit) {
+        int present = workers.get();
+        while (present < limit) {
+            if (workers.compareAndSet(present, present + 1)) {
+                return true;
+            }
+            present = workers.get();
+        }
+        return false;
+    }
+
+    private void work() {
+        do {
+            for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
+                begun.incrementAndGet();
+                run(task);
+            }
+            workers.decrementAndGet();
+            // A task queued since the last check may have found all worker slots taken.
+        } while (!waiting.isEmpty() && takePlace(usual));
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            log.error("A reply callback failed", e);
+        }
+    }
+
+    private void watch() {
+        if (watched.compareAndSet(false, true)) {
+            int before = begun.get();
+            CompletableFuture.delayedExecutor(stall.toNanos(), TimeUnit.NANOSECONDS, threads)
+                    .execute(() -> relieve(before));
+        }
+    }
+
+    private void relieve(int before) {
+        watched.set(false);
+        if (waiting.isEmpty()) {
+            return;
+        }
+        if (begun.get() == before) {
+            int present = workers.get();
+            int wanted = Math.min(most, present + Math.max(1, Math.min(present, waiting.size())));
+            while (addWorker(wanted)) {
+                log.trace("One more thread for replies");
+            }
+        }
+        watch();
+    }
+}
