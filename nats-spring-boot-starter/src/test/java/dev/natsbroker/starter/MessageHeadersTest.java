@@ -219,6 +219,20 @@ class MessageHeadersTest {
     }
 
     @Test
+    void shouldPreferTheApplicationsKeyToACopiedOne() throws Exception {
+        Headers received = receive().headers();
+        Message<String> withKey =
+                MessageBuilder.withPayload("").setHeader(MESSAGE_KEY, "own").build();
+
+        jetStream.to(OUT).key("own").headers(received).publish();
+        jetStream.to(OUT).headers(received).key("own").publish();
+        jetStream.to(OUT).headers(received).payload(withKey).publish();
+
+        assertThat(List.of(next(), next(), next()))
+                .allSatisfy(headers -> assertThat(headers).containsEntry(MESSAGE_KEY, "own"));
+    }
+
+    @Test
     void shouldLetACopyChangeOrRemoveTheKey() throws Exception {
         Message<String> received = receive().message();
 

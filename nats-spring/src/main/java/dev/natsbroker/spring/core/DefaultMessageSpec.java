@@ -66,7 +66,7 @@ final class DefaultMessageSpec implements MessageSpec {
     @Override
     public MessageSpec headers(@Nullable Headers newHeaders) {
         if (newHeaders != null) {
-            CopiedHeaders.toSend(newHeaders).forEach(ownHeaders()::put);
+            CopiedHeaders.putAll(newHeaders, ownHeaders());
         }
         return this;
     }

@@ -88,7 +88,7 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     @Override
     public StreamMessageSpec headers(@Nullable Headers newHeaders) {
         if (newHeaders != null) {
-            CopiedHeaders.toSend(newHeaders).forEach(ownHeaders()::put);
+            CopiedHeaders.putAll(newHeaders, ownHeaders());
         }
         return this;
     }

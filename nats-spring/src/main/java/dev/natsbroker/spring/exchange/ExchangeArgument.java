@@ -2,6 +2,7 @@ package dev.natsbroker.spring.exchange;
 
 import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.MessageKeys;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +92,13 @@ final class ExchangeArgument {
 
     private static void headers(@Nullable Object value, MessageSpec spec) {
         if (value instanceof Map<?, ?> map) {
-            CopiedHeaders.forEachToSend(map, (name, each) -> put(name, each, spec));
+            CopiedHeaders.forEachToSend(map, (name, each) -> {
+                if (name.equals(MessageKeys.WIRE_HEADER) && !CopiedHeaders.haveOwnKey(map)) {
+                    spec.headers(CopiedHeaders.ofCopiedKey(each.toString()));
+                } else {
+                    put(name, each, spec);
+                }
+            });
         } else if (value instanceof io.nats.client.impl.Headers headers) {
             spec.headers(headers);
         }

@@ -5,6 +5,7 @@ import io.nats.client.impl.Headers;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +31,40 @@ public final class CopiedHeaders {
     public static Message mark(Message received) {
         Headers headers = received.getHeaders();
         if (headers != null) {
-            for (Map.Entry<String, List<String>> header : headers.entrySet()) {
-                if (PublishInstructions.staysBehind(header.getKey())) {
-                    RECEIVED.add(header.getValue());
-                }
-            }
+            mark(headers, CopiedHeaders::isMarked);
         }
         return received;
+    }
+
+    private static void mark(Headers headers, Predicate<String> names) {
+        for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+            if (names.test(header.getKey())) {
+                RECEIVED.add(header.getValue());
+            }
+        }
+    }
+
+    private static boolean isMarked(String name) {
+        return name.equals(MessageKeys.WIRE_HEADER) || PublishInstructions.staysBehind(name);
+    }
+
+    /** Headers with only the key of a received message. */
+    public static Headers ofCopiedKey(String encoded) {
+        Headers headers = new Headers().put(MessageKeys.WIRE_HEADER, encoded);
+        mark(headers, name -> true);
+        return headers;
+    }
+
+    /** Puts the headers that are {@linkplain #toSend sent} into {@code to}. A key that is only copied does not replace one that is there. */
+    public static void putAll(Headers from, Headers to) {
+        for (Map.Entry<String, List<String>> header : toSend(from).entrySet()) {
+            String name = header.getKey();
+            if (!name.equals(MessageKeys.WIRE_HEADER) || !RECEIVED.contains(header.getValue())) {
+                to.put(name, header.getValue());
+            } else if (!to.containsKey(name)) {
+                mark(to.put(name, header.getValue()), name::equals);
+            }
+        }
     }
 
     /** Puts a header of a received message into the map for the application. The key is also put as text, which is what a copy sends. */
@@ -86,8 +114,7 @@ public final class CopiedHeaders {
 
     @SuppressWarnings("ReferenceEquality") // an equal value that is not the received one is the application's own
     private static boolean isSent(String name, Object value, Map<?, ?> headers) {
-        boolean mayBeMarked = name.equals(MessageKeys.WIRE_HEADER) || PublishInstructions.staysBehind(name);
-        return !name.startsWith(LOCAL_PREFIX) && !(mayBeMarked && value == headers.get(MARK_PREFIX + name));
+        return !name.startsWith(LOCAL_PREFIX) && !(isMarked(name) && value == headers.get(MARK_PREFIX + name));
     }
 
     private static boolean isReplaced(String name, Map<?, ?> headers) {

@@ -71,7 +71,7 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
         Headers all = new Headers();
         copy(ofMessage, all);
         if (additional != null) {
-            additional.forEach(all::put);
+            CopiedHeaders.putAll(additional, all);
         }
         return all.isEmpty() ? null : all;
     }

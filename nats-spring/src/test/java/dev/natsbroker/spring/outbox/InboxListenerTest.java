@@ -173,6 +173,24 @@ class InboxListenerTest extends OutboxFixture {
         assertThat(stored("OUT")).containsExactly("invoice for tea", "invoice for fails once", "invoice for milk");
     }
 
+    @Test
+    void shouldGiveAResultTheSameIdWhenItsMessageIsHandledAgainOnPurpose() throws Exception {
+        // given
+        publish("tea", "order-1");
+        run(Billing.class);
+
+        // when
+        operator.update("DELETE FROM nats_inbox");
+        streams.deleteConsumer("IN", "billing");
+        run(Billing.class);
+        startRelay(NEVER);
+
+        // then
+        awaitWaiting(0);
+        assertThat(effects()).containsExactly("tea", "tea");
+        assertThat(stored("OUT")).containsExactly("invoice for tea");
+    }
+
     private static CloudEvent event(String type, String article) {
         return CloudEventBuilder.v1()
                 .withId(article + " " + type)

@@ -102,6 +102,13 @@ final class ConsumerFields {
             found.check("ack_wait", existing.getAckWait(), wanted.ackWait());
             if (wanted.orderByKey()) {
                 found.check("max_ack_pending (of each key, for orderBy)", existing.getMaxAckPending(), 1L);
+                String keys = BrokerMetadata.PARALLEL_KEYS.configured(existing.getMetadata());
+                if (keys != null && wanted.maxAckPending() != null && wanted.maxAckPending() > 0) {
+                    found.check(
+                            BrokerMetadata.PARALLEL_KEYS.key(),
+                            keys,
+                            wanted.maxAckPending().toString());
+                }
             } else {
                 found.check("max_ack_pending", existing.getMaxAckPending(), asLong(wanted.maxAckPending()));
             }

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsMessage;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,13 @@ public final class InboxHandlers {
     public JetStreamMessageHandler wrap(JetStreamMethodHandler method) {
         return (message, ack) -> handleOnce(List.of(message), List.of(0), (fresh, transaction) -> {
             for (Result result : method.invoke(message, ack)) {
+                if (!result.headers()
+                        .containsKey(NatsJetStreamConstants.MSG_ID_HDR)) { // a replay must give the same id
+                    result.headers()
+                            .put(
+                                    NatsJetStreamConstants.MSG_ID_HDR,
+                                    ListenerMessageIds.ofResult(message.metaData(), result.target()));
+                }
                 transaction.publish(
                         keyOf(message, result),
                         new NatsMessage(result.subject(), null, result.headers(), result.payload()));

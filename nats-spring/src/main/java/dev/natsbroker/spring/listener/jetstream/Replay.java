@@ -9,6 +9,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.StreamInfo;
@@ -113,15 +114,36 @@ final class Replay {
     /** A reset discards the unacknowledged messages, so it goes back at least to the first of them. */
     private void reset(JetStreamManagement jetStream, Instant time, String what)
             throws IOException, JetStreamApiException {
-        long sequence = sequenceAt(jetStream, jetStream.getStreamInfo(consumer.stream()), time);
+        StreamInfo stream = jetStream.getStreamInfo(consumer.stream());
+        long sequence = sequenceAt(jetStream, stream, time);
         ConsumerInfo info = jetStream.getConsumerInfo(consumer.stream(), name());
         if (sequence > info.getDelivered().getStreamSequence()) {
             return;
         }
         // The ack floor may have risen meanwhile, and is reported as 0 before the first ack.
-        if (sequence <= info.getAckFloor().getStreamSequence() || sequence < reset(jetStream, ACK_FLOOR, what)) {
+        // A reset that the server will refuse comes first, so that the consumer has not been moved by then.
+        if (sequence <= info.getAckFloor().getStreamSequence()
+                || isOutOfReach(jetStream, stream, info.getConsumerConfiguration(), sequence)
+                || sequence < reset(jetStream, ACK_FLOOR, what)) {
             reset(jetStream, sequence, what);
         }
+    }
+
+    private boolean isOutOfReach(
+            JetStreamManagement jetStream, StreamInfo stream, ConsumerConfiguration configuration, long sequence)
+            throws IOException, JetStreamApiException {
+        return switch (configuration.getDeliverPolicy()) {
+            case All -> false;
+            case ByStartSequence -> sequence < configuration.getStartSequence();
+            case ByStartTime ->
+                sequence
+                        < sequenceAt(
+                                jetStream,
+                                stream,
+                                Objects.requireNonNull(configuration.getStartTime())
+                                        .toInstant());
+            case New, Last, LastPerSubject -> true;
+        };
     }
 
     /** Returns the sequence at which the consumer continues. */

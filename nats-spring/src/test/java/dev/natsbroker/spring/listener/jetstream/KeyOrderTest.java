@@ -70,6 +70,8 @@ class KeyOrderTest {
         assertThatThrownBy(() -> provision(consumer().orderByKey(true).provision(Provision.NONE)))
                 .hasMessageContaining("does not order its messages by key");
         assertThat(update(consumer().orderByKey(true)).getMetadata()).containsEntry(PARALLEL_KEYS, "1000");
+        assertThatThrownBy(() -> provision(consumer().orderByKey(true).maxAckPending(70)))
+                .hasMessageContaining("broker.parallel_keys is 1000");
         assertThat(update(consumer().orderByKey(true).maxAckPending(70)).getMetadata())
                 .containsEntry(PARALLEL_KEYS, "70");
         assertThat(update(consumer().orderByToken(2)).getMaxAckPending()).isEqualTo(70);
