@@ -227,6 +227,10 @@
             </goals>
             <configuration>
               <includes>
+                <include>dev/natsbroker/spring/BrokerFixture.class</include>
+                <include>dev/natsbroker/spring/BrokerFixture$*.class</include>
+                <include>dev/natsbroker/spring/ManualScheduler*.class</include>
+                <include>dev/natsbroker/spring/RefusedPublishContract*.class</include>
                 <include>dev/natsbroker/spring/ReservedPort.class</include>
                 <include>dev/natsbroker/spring/Wait*.class</include>
               </includes>

@@ -79,7 +79,7 @@ public record PublishFailure(
                 || code == ErrorCodes.DUPLICATE_IN_PROCESS
                 || code == ErrorCodes.PRODUCER_FORGOTTEN) {
             verdict = Verdict.UNKNOWN;
-        } else if (code == ErrorCodes.PRODUCER_OVERTAKEN || ErrorCodes.isTemporary(error.getErrorCode(), code)) {
+        } else if (ErrorCodes.isTemporary(error.getErrorCode(), code)) {
             verdict = Verdict.REFUSED_FOR_NOW;
         } else {
             verdict = Verdict.REFUSED;
