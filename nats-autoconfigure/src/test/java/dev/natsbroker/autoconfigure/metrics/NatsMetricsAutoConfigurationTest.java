@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.metrics;
 
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.spring.annotation.JetStreamListener;
@@ -10,6 +11,7 @@ import dev.natsbroker.spring.config.CoreListenerEndpoint;
 import dev.natsbroker.spring.config.JetStreamListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
+import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsTemplate;
 import io.micrometer.core.instrument.Meter;
@@ -52,6 +54,28 @@ class NatsMetricsAutoConfigurationTest {
                 .tags(tags)
                 .gauge()
                 .value();
+    }
+
+    @Test
+    void shouldCountDuplicateRepeatedAndFailedPublishes() {
+        contextRunner
+                .withPropertyValues(
+                        "nats.jetstream.streams.COUNTED.subjects=counted",
+                        "nats.connections.billing.servers=" + NATS.broker().clientUri())
+                .run(context -> {
+                    JetStreamTemplate template = context.getBean("jetStreamTemplate", JetStreamTemplate.class);
+
+                    for (int i = 0; i < 4; i++) {
+                        template.to("counted").messageId("same").publish();
+                    }
+                    assertThatThrownBy(() -> template.publish("no.stream", "x")).isInstanceOf(JetStreamException.class);
+
+                    assertThat(List.of("duplicates", "repeats", "failures"))
+                            .allMatch(
+                                    name -> count(context, "nats.client.publish." + name, "connection", "billing") == 0)
+                            .map(name -> count(context, "nats.client.publish." + name, "connection", "default"))
+                            .containsExactly(3.0, 2.0, 1.0);
+                });
     }
 
     @Test
