@@ -25,7 +25,6 @@ import org.springframework.context.annotation.Configuration;
 @SpringBootTest(
         properties = {
             "spring.main.banner-mode=off",
-            "nats.jetstream.publish-timeout=3s",
             "nats.jetstream.streams.LOG.subjects=LOG.>",
             "nats.jetstream.streams.LOG.replicas=3"
         })
@@ -44,61 +43,37 @@ class PublishOrderInClusterTest {
     private final List<CompletableFuture<PublishAck>> sent = new ArrayList<>();
 
     @Test
-    void shouldKeepOrderAndTellTrueSequences(NatsFaults faults) {
+    void shouldStoreAllInOrderThroughAStepDownAndAKilledLeader(NatsFaults faults) {
         // when
-        publishUntilOneIsStored();
         publishBurst();
         jetStream.execute(connection -> {
             connection.publish("$JS.API.STREAM.LEADER.STEPDOWN.LOG", connection.createInbox(), null);
             return true;
         });
         publishBurst();
-        publishUntilOneIsStored();
+        sent.forEach(CompletableFuture::join);
         int leader = faults.leaderOf("LOG");
         publishBurst();
         faults.killServer(leader);
         publishBurst();
-        long last = publishUntilOneIsStored();
-        await().until(() -> sent.stream().allMatch(CompletableFuture::isDone));
 
         // then
-        SortedMap<Long, String> stored = await().ignoreExceptionsInstanceOf(NatsException.class)
-                .until(() -> StoredMessages.of(jetStream, "LOG", last), Objects::nonNull);
-        List<PublishAck> acks = new ArrayList<>();
-        for (int i = 0; i < sent.size(); i++) {
-            if (!sent.get(i).isCompletedExceptionally()) {
-                PublishAck ack = sent.get(i).join();
-                assertThat(stored.get(ack.getSeqno())).isEqualTo(Integer.toString(i));
-                acks.add(ack);
-            }
-        }
-        assertThat(acks)
-                .filteredOn(ack -> !ack.isDuplicate())
-                .map(PublishAck::getSeqno)
-                .isSorted();
-        assertThat(stored.values()).doesNotHaveDuplicates();
+        assertStoredAsCalled();
     }
 
     private void publishBurst() {
         for (int i = 0; i < BURST; i++) {
-            sent.add(publish());
+            sent.add(jetStream.publishAsync("LOG.entry", Integer.toString(sent.size())));
         }
     }
 
-    private long publishUntilOneIsStored() {
-        return await().ignoreExceptions()
-                .until(
-                        () -> {
-                            CompletableFuture<PublishAck> ack = publish();
-                            sent.add(ack);
-                            return ack.join();
-                        },
-                        Objects::nonNull)
-                .getSeqno();
-    }
-
-    private CompletableFuture<PublishAck> publish() {
-        String number = Integer.toString(sent.size());
-        return jetStream.to("LOG.entry").messageId(number).payload(number).publishAsync();
+    private void assertStoredAsCalled() {
+        assertThat(sent).noneMatch(ack -> ack.join().isDuplicate());
+        SortedMap<Long, String> stored = await().ignoreExceptionsInstanceOf(NatsException.class)
+                .until(() -> StoredMessages.of(jetStream, "LOG", sent.size()), Objects::nonNull);
+        for (int i = 0; i < sent.size(); i++) {
+            assertThat(sent.get(i).join().getSeqno()).isEqualTo(i + 1);
+            assertThat(stored.get(i + 1L)).isEqualTo(Integer.toString(i));
+        }
     }
 }

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -105,7 +104,7 @@ class ExactlyOnceTest {
     private List<NodeProcess> startCluster() throws IOException {
         List<Integer> clientPorts = List.of(port(), port(), port());
         List<Integer> routePorts = List.of(port(), port(), port());
-        servers = urls(clientPorts);
+        servers = Node.urls(clientPorts);
         List<NodeProcess> cluster = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             cluster.add(start(
@@ -113,7 +112,7 @@ class ExactlyOnceTest {
                     folder.resolve("store" + i).toString(),
                     clientPorts.get(i).toString(),
                     routePorts.get(i).toString(),
-                    urls(routePorts)));
+                    Node.urls(routePorts)));
         }
         return cluster;
     }
@@ -122,10 +121,6 @@ class ExactlyOnceTest {
         ReservedPort port = new ReservedPort();
         resources.add(port);
         return port.number();
-    }
-
-    private static String urls(List<Integer> ports) {
-        return ports.stream().map(port -> "nats://127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
     private NodeProcess startService(String role) throws IOException {

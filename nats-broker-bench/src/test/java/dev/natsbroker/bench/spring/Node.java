@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.dao.DataAccessException;
@@ -22,7 +23,7 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A process of {@link ExactlyOnceTest}: a server, a sender or a receiver. It ends with the test's JVM. */
+/** A process of a test: a server, a sender or a receiver. It ends with the test's JVM. */
 final class Node {
     private static final long PID = ProcessHandle.current().pid();
 
@@ -51,6 +52,10 @@ final class Node {
         return "Started as process " + pid + ".";
     }
 
+    static String urls(List<Integer> ports) {
+        return ports.stream().map(port -> "nats://127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
     private static void startServer(String store, String port, String clusterPort, String routes) {
         NatsBroker.start(BrokerOptions.builder()
                 .serverName("s" + port)
@@ -60,6 +65,7 @@ final class Node {
                 .cluster(cluster -> cluster.name("outbox")
                         .host("127.0.0.1")
                         .port(Integer.parseInt(clusterPort))
+                        .noAdvertise(true) // or clients would find a way around their Cable
                         .routes(Arrays.stream(routes.split(","))
                                 .map(ServerUrl::parse)
                                 .toList()))

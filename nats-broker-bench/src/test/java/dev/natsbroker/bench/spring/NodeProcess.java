@@ -7,19 +7,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The JVM of a {@link Node}, which can be killed and started again. */
+/** The JVM of a {@link Node}, or another program, which can be killed and started again. */
 final class NodeProcess {
     private final ProcessBuilder command;
     private final Path log;
     private Process process;
 
     NodeProcess(Path log, String... arguments) throws IOException {
+        this(log, jvm(arguments));
+    }
+
+    NodeProcess(Path log, ProcessBuilder program) throws IOException {
         this.log = log;
-        command = ChildJvm.of(System.getProperty("java.class.path"), Node.class, arguments)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        command.command().addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms96m", "-Xmx384m"));
+        command = program.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         start();
+    }
+
+    private static ProcessBuilder jvm(String... arguments) {
+        ProcessBuilder jvm = ChildJvm.of(System.getProperty("java.class.path"), Node.class, arguments);
+        jvm.command().addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms96m", "-Xmx384m"));
+        return jvm;
     }
 
     void start() throws IOException {
