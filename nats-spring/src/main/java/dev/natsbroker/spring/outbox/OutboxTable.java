@@ -39,6 +39,11 @@ final class OutboxTable {
                         text.length() + message.getData().length);
     }
 
+    boolean isEmpty() {
+        return database.autoCommit(
+                jdbc -> jdbc.queryForList("SELECT 1 FROM nats_outbox LIMIT 1").isEmpty());
+    }
+
     /** The rows of the keys in a range, each key from its oldest row. */
     List<Entry> entries(long firstKeyHash, long lastKeyHash, int limit) {
         return database.autoCommit(jdbc -> jdbc.query(

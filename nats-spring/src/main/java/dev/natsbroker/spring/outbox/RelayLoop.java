@@ -28,8 +28,8 @@ final class RelayLoop implements Runnable {
     private final Backlogs backlogs;
     private volatile boolean isStopped;
     private boolean isFailing;
-    /** Whether the last batch was read in vain, for lack of the connection or the lease. */
-    private boolean wasRefused;
+    /** Whether a batch is likely to be read in vain, for lack of the connection or the lease. */
+    private boolean expectsRefusal = true;
 
     RelayLoop(
             OutboxTable table,
@@ -90,7 +90,7 @@ final class RelayLoop implements Runnable {
     /** Gives each key a turn; returns whether any row was due, and could be attempted. */
     private boolean pass() throws InterruptedException {
         outcomes.write();
-        if (wasRefused && (backlogs.isEmpty() || !mayPublish())) {
+        if (expectsRefusal && (table.isEmpty() || !mayPublish())) {
             return false;
         }
         boolean hasWorked = false;
@@ -110,7 +110,7 @@ final class RelayLoop implements Runnable {
     }
 
     private boolean mayPublish() throws InterruptedException {
-        wasRefused = true;
+        expectsRefusal = true;
         if (connections.getStatus() != Connection.Status.CONNECTED) {
             if (connections.isUnused()) {
                 connections.whenConnected().thenRun(wakeup::signal);
@@ -122,14 +122,15 @@ final class RelayLoop implements Runnable {
             Thread.sleep(AFTER_REFUSAL.toMillis());
             return false;
         }
-        wasRefused = false;
+        expectsRefusal = false;
         return true;
     }
 
     private void publish(Batch batch) throws InterruptedException {
         Producer producer = Producers.of(connections.getConnection(), connections.getJetStreamOptions());
         RowPublisher publisher = new RowPublisher(producer, settings.publishTimeout(), traces);
-        new Round(table.load(batch.ids()), publisher, outcomes, lease::isValid).run();
+        Round round = new Round(table.load(batch.ids()), publisher, outcomes, lease::isValid);
+        backlogs.noteUnfinished(batch, round.run());
         outcomes.write();
     }
 

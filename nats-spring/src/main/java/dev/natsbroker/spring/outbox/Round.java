@@ -3,6 +3,7 @@ package dev.natsbroker.spring.outbox;
 import dev.natsbroker.spring.client.KeyChain;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +27,22 @@ final class Round {
     /** The round ends after this time without a response. Those that come later still count, and until then only their keys wait. */
     private static final Duration SILENCE = Duration.ofMillis(150);
 
+    /**
+     * A key whose rows are not all stored yet.
+     *
+     * @param sent how many of its rows are stored or under way; 0 if one has failed
+     */
+    record Unfinished(long hash, int rows, int sent) {}
+
     private record Attempt(Key key, OutboxRow row, CompletableFuture<Outcome> outcome) {}
 
     private static final class Key {
         final KeyChain chain = new KeyChain();
         final Queue<OutboxRow> unsent = new ArrayDeque<>();
         final Map<Long, Attempt> inFlight = new LinkedHashMap<>();
+        int rows;
+        int stored;
+        boolean hasFailed;
     }
 
     private final RowPublisher publisher;
@@ -46,11 +57,13 @@ final class Round {
         this.outcomes = outcomes;
         this.hasLease = hasLease;
         for (OutboxRow row : rows) {
-            keys.computeIfAbsent(row.keyHash(), hash -> new Key()).unsent.add(row);
+            Key key = keys.computeIfAbsent(row.keyHash(), hash -> new Key());
+            key.unsent.add(row);
+            key.rows++;
         }
     }
 
-    void run() throws InterruptedException {
+    List<Unfinished> run() throws InterruptedException {
         keys.values().forEach(this::send);
         long start = System.nanoTime();
         while (inFlight > 0) {
@@ -63,13 +76,25 @@ final class Round {
             key.inFlight.remove(attempt.row().id());
             inFlight--;
             outcomes.add(outcome);
-            if (!(outcome instanceof Outcome.Stored) || System.nanoTime() - start >= SENDING.toNanos()) {
+            if (outcome instanceof Outcome.Stored) {
+                key.stored++;
+            } else {
+                key.hasFailed = true;
+            }
+            if (key.hasFailed || System.nanoTime() - start >= SENDING.toNanos()) {
                 key.unsent.clear();
             } else if (key.inFlight.isEmpty()) {
                 send(key);
             }
         }
         keys.forEach(this::leaveForLater);
+        List<Unfinished> unfinished = new ArrayList<>();
+        keys.forEach((hash, key) -> {
+            if (key.stored < key.rows) {
+                unfinished.add(new Unfinished(hash, key.rows, key.hasFailed ? 0 : key.stored + key.inFlight.size()));
+            }
+        });
+        return unfinished;
     }
 
     /** Without the lease a row may have been published so long ago that its stream has forgotten the id. */
