@@ -151,6 +151,11 @@ final class Answers {
             if (wasUnderWay) {
                 goBackFrom(publish, queue, now);
             }
+        } else if (publish.isProbe()
+                && (!failure.isOutage() || failure.errorCode() == ErrorCodes.DUPLICATE_IN_PROCESS)) {
+            // The doubt remains, since the stream may have forgotten the id. Only an earlier probe can be "in process".
+            queue.answered();
+            ledger.end(publish, publish.failure(PublishFailure.NO_ANSWER).overtaken(), now);
         } else if (failure.isOutage()) {
             publish.refused(failure);
             if (wasUnderWay) {

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 final class Attempts {
     /** More than a header block with only an id has besides the id. */
     private static final int ID_FRAMING = 32;
+    /** More than an added id and the expectation of a probe take. */
+    private static final int PROBE_HEADERS = 160;
 
     private final PublishQueue.Port port;
     private final PublishLedger ledger;
@@ -70,7 +72,9 @@ final class Attempts {
             queue.pause(now);
             return false;
         }
-        if (place == PlainQueues.Place.OVERTAKEN) {
+        if (place == PlainQueues.Place.OVERTAKEN && canProbe(publish)) {
+            publish.becomeProbe();
+        } else if (place == PlainQueues.Place.OVERTAKEN) {
             PublishFailure last = publish.failure(timeoutOf(publish));
             ledger.end(publish, last.verdict() == Verdict.REFUSED ? last : last.overtaken(), now);
             return true;
@@ -88,6 +92,13 @@ final class Attempts {
                 opens ? opening(publish) : Stamp.plain(publish.order(), publish.nextAttempt(), ownKey),
                 now);
         return true;
+    }
+
+    /** A cluster of nats-server blocks the id of a refused probe for the duplicate window, and the application may want to use its own again. */
+    private boolean canProbe(PendingPublish publish) {
+        return publish.isInDoubt()
+                && (publish.addedId() != null || !port.isClustered())
+                && (long) publish.message().size() + PROBE_HEADERS <= port.maxPayload();
     }
 
     boolean wouldOpen(StreamMessage message, long now) {

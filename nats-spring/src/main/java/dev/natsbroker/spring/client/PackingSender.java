@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import io.nats.client.Connection;
+import io.nats.client.NUID;
 import io.nats.client.StatisticsCollector;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
@@ -17,6 +18,8 @@ final class PackingSender {
     /** This agent traces the messages that jnats sees, so it must see each. */
     private static final boolean HAS_AGENT =
             ClassUtils.isPresent("io.opentelemetry.javaagent.OpenTelemetryAgent", PackingSender.class.getClassLoader());
+
+    private static final String NO_SUCH_ID = "probe-" + NUID.nextGlobal();
 
     /** A message that jnats has rejected. */
     record Unsent(PendingPublish publish, RuntimeException failure) {}
@@ -84,14 +87,17 @@ final class PackingSender {
     private static @Nullable Headers headersOf(PendingPublish publish) {
         Headers given = publish.message().headers();
         String id = publish.addedId();
-        return id == null ? given : new Headers(given).put(NatsJetStreamConstants.MSG_ID_HDR, id);
+        Headers all = id == null ? given : new Headers(given).put(NatsJetStreamConstants.MSG_ID_HDR, id);
+        return publish.isProbe()
+                ? new Headers(all).put(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, NO_SUCH_ID)
+                : all;
     }
 
     /** As {@link #send}, but may hold the message until its pack is full or {@link #flush} is called. */
     void sendSoon(PendingPublish publish, Stamp stamp) {
         StreamMessage message = publish.message();
         int limit = (int) Math.min(PublishPack.CAPACITY, connection.getMaxPayload());
-        if (pack == null || pack.lengthOf(message) > limit / 2 || !needsNoCheck(pack, message)) {
+        if (pack == null || publish.isProbe() || pack.lengthOf(message) > limit / 2 || !needsNoCheck(pack, message)) {
             send(publish, stamp);
             return;
         }

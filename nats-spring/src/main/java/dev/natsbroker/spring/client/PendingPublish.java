@@ -24,6 +24,7 @@ final class PendingPublish {
 
     private @Nullable String addedId;
     private boolean mayHaveAddedId = true;
+    private boolean isProbe;
     private int attempts;
     private boolean isUnderWay;
     /** Whether the last attempt was given up without an answer, which may still come. */
@@ -143,6 +144,18 @@ final class PendingPublish {
         return session() != null
                 || addedId != null
                 || (message().hasId() && !message().isOfBatch());
+    }
+
+    /**
+     * Whether its attempts only ask if an earlier one was stored. They expect a last message id that no stream has. A stream looks for a duplicate
+     * first, so it answers with the message's sequence if it has the message, and refuses it otherwise.
+     */
+    boolean isProbe() {
+        return isProbe;
+    }
+
+    void becomeProbe() {
+        isProbe = true;
     }
 
     int attempts() {

@@ -80,7 +80,7 @@ class ProducerSessionTest extends QueueFixture {
         Stamp seen = lastSent.get(1).stamp();
         Stamp guessed = new Stamp(seen.name(), seen.number() + 1, 1, 0, 0, seen.tag());
 
-        answer(new Sent(2, "a.2", guessed, null), ack("a", 9, ",\"ordered\":true"));
+        answer(new Sent(2, "a.2", guessed, null, false), ack("a", 9, ",\"ordered\":true"));
 
         assertThat(succeeded).isEmpty();
     }

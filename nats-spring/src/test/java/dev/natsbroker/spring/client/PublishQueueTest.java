@@ -57,6 +57,24 @@ class PublishQueueTest extends QueueFixture {
     }
 
     @Test
+    void shouldAskWhetherUnansweredMessagesBeforeAStoredOneAreStoredToo() {
+        publish("a.1", "a.1", "a.1");
+        assertSent(1, 2, 3);
+
+        store(3);
+        silence();
+        pause();
+        answerLookups();
+        pause();
+        answer(wire.element(), ack("a", 1, ",\"duplicate\":true"));
+        refuse(400, 10070, 2);
+
+        assertThat(wire).hasSize(2).allMatch(Sent::isProbe);
+        assertThat(succeeded).containsOnlyKeys(1, 3);
+        assertFailed(2, Verdict.UNKNOWN, Cause.OVERTAKEN);
+    }
+
+    @Test
     void shouldNotBeOvertakenByAnotherStream() {
         publish("a.1", "b.1");
         assertSent(1, 2);

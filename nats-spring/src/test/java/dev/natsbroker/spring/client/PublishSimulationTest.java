@@ -3,7 +3,6 @@ package dev.natsbroker.spring.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.client.PublishFailure.Cause;
-import dev.natsbroker.spring.client.PublishFailure.Verdict;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,8 +69,7 @@ class PublishSimulationTest extends QueueFixture {
         failed.forEach((number, failure) -> {
             String subject = subjects.get(number);
             assertThat(subject).as("%s of message %d", failure, number).doesNotStartWith("a");
-            assertThat(failure.verdict() == Verdict.UNKNOWN || !streams.get("b").contains(number))
-                    .isTrue();
+            assertThat(streams.get("b")).doesNotContain(number);
             assertThat(subject.startsWith("x") || failure.cause() == Cause.OVERTAKEN)
                     .as("%s", failure)
                     .isTrue();
@@ -149,6 +147,9 @@ class PublishSimulationTest extends QueueFixture {
 
     private String storeById(Sent sent) {
         boolean isDuplicate = ids.containsKey(sent.addedId());
+        if (sent.isProbe() && !isDuplicate) {
+            return error(400, 10070);
+        }
         int sequence = ids.computeIfAbsent(Objects.requireNonNull(sent.addedId()), id -> append(sent));
         return ack(sent.stream(), sequence, isDuplicate ? ",\"duplicate\":true" : "");
     }

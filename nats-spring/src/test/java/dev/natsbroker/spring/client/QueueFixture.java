@@ -36,7 +36,8 @@ abstract class QueueFixture implements PublishQueue.Port {
             int number,
             String subject,
             Stamp stamp,
-            @Nullable String addedId) {
+            @Nullable String addedId,
+            boolean isProbe) {
         String stream() {
             return subject.substring(0, 1);
         }
@@ -182,7 +183,7 @@ abstract class QueueFixture implements PublishQueue.Port {
 
     @Override
     public void send(PendingPublish publish, Stamp stamp) {
-        Sent sent = new Sent(numberOf(publish), publish.subject(), stamp, publish.addedId());
+        Sent sent = new Sent(numberOf(publish), publish.subject(), stamp, publish.addedId(), publish.isProbe());
         wire.add(sent);
         lastSent.put(sent.number, sent);
     }
