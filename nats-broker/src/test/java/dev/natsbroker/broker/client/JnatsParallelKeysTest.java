@@ -103,6 +103,18 @@ class JnatsParallelKeysTest {
         expect("a3", "b1");
     }
 
+    @Test
+    void shouldDropDeferredMessagesThatANewFilterExcludes() throws InterruptedException {
+        create("10", "a1", "a2", "a3");
+        Message first = expect("a1").get(0);
+
+        client.consumer("S", "c", keys("10") + ",'filter_subjects':['s.a1','s.a3']");
+
+        Subscription pull = pull();
+        client.answer(first, "+ACK");
+        next(pull, "a3");
+    }
+
     /** This is also what a server does that takes the consumer over and does not know the setting. */
     @Test
     void shouldKeepTheOrderWhenTheSettingIsRemoved() throws InterruptedException {

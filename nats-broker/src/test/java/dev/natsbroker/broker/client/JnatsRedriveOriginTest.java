@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A redrive of dead letters that were written in another account or domain, or under an earlier name. */
 @Tag("full")
@@ -100,6 +102,30 @@ class JnatsRedriveOriginTest {
                             .asString())
                     .contains("It comes from account \"A\" in domain \"leaf\"");
             assertThat(client.fetch("S", "c")).map(Message::getSubject).containsExactly("s.older");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"leaf, 0", "hub, 1"})
+    void shouldTakeTheDeadLetterOfAClientOnlyIfItNamesThisDomain(String domain, int taken) throws InterruptedException {
+        try (NatsBroker broker = start("hub")) {
+            ExtensionClient client = connect(broker, "a");
+            client.stream("CREATE", "DEAD", "");
+            failOn(client, "s.own");
+            Headers letter = new Headers()
+                    .put("Nats-Msg-Id", "dead-letter.1")
+                    .put("Nats-Dead-Letter-Subject", "s.client")
+                    .put("Nats-Dead-Letter-Domain", domain)
+                    .put("Nats-Dead-Letter-Stream", "S")
+                    .put("Nats-Dead-Letter-Sequence", "1")
+                    .put("Nats-Dead-Letter-Consumer", "c");
+            client.request("dead.c", letter, "");
+
+            String status =
+                    client.redrive("{'from':2,'unverified':'>'}").path("reason").asString("");
+
+            assertThat(client.fetch("S", "c")).hasSize(taken);
+            assertThat(status.contains("It comes from domain \"leaf\"")).isEqualTo(taken == 0);
         }
     }
 

@@ -72,6 +72,9 @@ final class ConsumerExtensions {
 
     /** Moves the cursor for a reset, while the state still has the pending messages. */
     void rewind(long from, boolean isAckFloor) {
+        if (order != null) {
+            order.invalidate();
+        }
         if (queueLimit == null) {
             context.cursor.moveTo(from);
         } else if (isAckFloor) {
@@ -105,7 +108,7 @@ final class ConsumerExtensions {
         KeyOrder active = order == null ? new KeyOrder(context, advisories, schedule) : order;
         order = active;
         deadLetters = deadLetters == null ? new DeadLetterWriter(context, schedule) : deadLetters;
-        active.rebuild();
+        active.configured();
         deadLetters.configured();
         schedule.run();
         return active;

@@ -79,19 +79,29 @@ public record DeadLetter(byte[] headers, byte[] payload) {
     }
 
     /**
-     * Whether it was written in another account or JetStream domain than that of {@code host}, or under their earlier names. Those of clients and
-     * of releases up to 0.4.0 do not tell: what a client's has of these headers is left from an earlier failure.
+     * Whether it was written in another account or JetStream domain than that of {@code host}, or under their earlier names. One that names no
+     * account, as those of clients and of releases up to 0.4.0, counts as foreign only if it names another domain.
      */
     public boolean isForeignTo(StreamHost host) {
-        boolean isLocal = header(ACCOUNT).equals(host.account())
-                && header(DOMAIN).equals(Objects.requireNonNullElse(host.domain(), ""));
-        return !isLocal && !header(ACCOUNT).isEmpty() && !isByClient();
+        String domain = header(DOMAIN);
+        boolean isOtherDomain = !domain.equals(Objects.requireNonNullElse(host.domain(), ""));
+        return account().isEmpty()
+                ? isOtherDomain && !domain.isEmpty()
+                : isOtherDomain || !account().equals(host.account());
+    }
+
+    /** Empty if it names none. In the dead letter of a client, the header is left from an earlier failure. */
+    private String account() {
+        return isByClient() ? "" : header(ACCOUNT);
     }
 
     /** Its account and domain, for an error message. */
     public String describeOrigin() {
         String domain = header(DOMAIN);
-        return "account " + Subjects.quote(header(ACCOUNT))
+        if (account().isEmpty()) {
+            return "domain " + Subjects.quote(domain);
+        }
+        return "account " + Subjects.quote(account())
                 + (domain.isEmpty() ? " without a domain" : " in domain " + Subjects.quote(domain));
     }
 

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import static dev.natsbroker.broker.jetstream.store.PendingMessages.NONE;
 
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.SubjectLimit;
 import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
@@ -65,6 +67,9 @@ final class KeyOrder {
         }
     }
 
+    /** What decides the key of a message, and whether a deferred one is still wanted. */
+    private record Settings(boolean isByHeader, List<SubjectLimit> limits, List<String> filters) {}
+
     private final ConsumerContext context;
     private final PendingMessages pending;
     private final ConsumerAdvisories advisories;
@@ -76,6 +81,7 @@ final class KeyOrder {
     private final DueTimes ready = new DueTimes();
     private final StoredMessage stored = new StoredMessage();
     private KeyRule[] rules = {};
+    private @Nullable Settings derivedBy;
     private boolean isByHeader;
     private boolean lacksKey;
     private int unlogged;
@@ -93,15 +99,29 @@ final class KeyOrder {
         this.onFreed = onFreed;
     }
 
-    /** Derives everything again, after a start, an update or a reset. */
-    void rebuild() {
+    /** Called after a start, an update or a reset. Most updates change no key, and keys in headers cost a read of each pending message. */
+    void configured() {
+        ConsumerConfig config = context.config();
+        Settings settings =
+                new Settings(ParallelKeys.inForce(config) > 0, SubjectLimitRules.inForce(config), config.filters());
+        if (lacksKey || !settings.equals(derivedBy)) {
+            invalidate();
+            rebuild(settings);
+            derivedBy = settings;
+        }
+    }
+
+    /** Has the next {@link #configured} derive everything again. */
+    void invalidate() {
+        derivedBy = null;
+    }
+
+    private void rebuild(Settings settings) {
         context.state.onSettled(null);
-        isByHeader = ParallelKeys.inForce(context.config()) > 0;
+        isByHeader = settings.isByHeader;
         rules = isByHeader
                 ? new KeyRule[] {new HeaderKey()}
-                : SubjectLimitRules.inForce(context.config()).stream()
-                        .map(SubjectKey::new)
-                        .toArray(KeyRule[]::new);
+                : settings.limits.stream().map(SubjectKey::new).toArray(KeyRule[]::new);
         clear();
         try {
             deriveKeys();

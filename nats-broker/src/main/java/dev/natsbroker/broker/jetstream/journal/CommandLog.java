@@ -18,6 +18,14 @@ public interface CommandLog {
     /** The position after the last entry. */
     long position();
 
+    /**
+     * For a log with replicas, the position before the block that is being written or applied. All entries of a block are those of one leader. -1
+     * for any other log.
+     */
+    default long blockStart() {
+        return -1;
+    }
+
     /** Whether the disk is currently full, so that callers should reject what they can. */
     default boolean isFull() {
         return false;

@@ -6,6 +6,6 @@ public enum ProducerSupport {
     COMPLETE,
     /** One that is offline may not: the stream gives out no keys. */
     UNCERTAIN,
-    /** One that is online does not: the keys that were given out end, too. */
+    /** One that is online does not: the stream also forgets the producers that it has. */
     LACKING
 }

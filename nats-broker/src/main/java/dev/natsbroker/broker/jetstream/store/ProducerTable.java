@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Forgetting a producer, or its oldest runs, is always safe. Each replica therefore keeps the bounds by itself, and the floors and the
  * numbers that were used up without a message are logged only with the next run.
  *
+ * <p>A leader may be without the table, as one of release 0.4.0 is, and then neither closes the open run nor says whose its messages are. So
+ * a leader that has producers logs an entry before the first new sequence of each block, and a follower that misses it forgets them all.
+ *
  * <pre>
  *   entry      0 u32 | kind u8 | …         little-endian; releases up to 0.4.0 take it for one of consumer 0, and skip it
  *     TABLE    snapshot
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *     CLOSE    the first sequence after the open run u64
  *     KNOWN    key | last number u64                                        a producer has got its key without storing a message
  *     EXPIRED  key
+ *     KEPT                                                                  changes nothing, and shows that the leader has the table
+ *     LOST                                                                  never logged: what a follower applies if it misses an entry
  *
  *   snapshot   secret | first number u64 | first sequence u64 of the open run | producer …      empty without a secret
  *   producer   key | has the open run u8 | floor u64 | last u64 | n u32 | n × (first number u64 | first sequence u64 | count u64)
@@ -35,6 +40,11 @@ public final class ProducerTable {
     /** Takes the entries that {@link #replay} reads. */
     public interface Log {
         void append(byte[] entry, int length);
+
+        /** Whether followers would forget the producers if a new sequence were logged now. */
+        default boolean needsEntry() {
+            return false;
+        }
     }
 
     public static final int SECRET_BYTES = 32;
@@ -46,6 +56,8 @@ public final class ProducerTable {
     private static final byte CLOSE = 3;
     private static final byte KNOWN = 4;
     private static final byte EXPIRED = 5;
+    private static final byte KEPT = 6;
+    private static final byte LOST = 7;
 
     private static final int HEADER_BYTES = Integer.BYTES + 1;
     private static final int RUN_ENTRY_BYTES = HEADER_BYTES + ProducerKey.BYTES + 3 * Long.BYTES;
@@ -97,12 +109,14 @@ public final class ProducerTable {
         producers.values().forEach(producer -> producer.isActive = true);
     }
 
-    /** Starts without producers, and logs that. With an empty secret, no key is valid any more. */
+    /** Whether it knows no producer. */
+    public boolean isEmpty() {
+        return producers.isEmpty();
+    }
+
+    /** Starts without producers, and logs that. */
     public void reset(byte[] newSecret) {
-        replace(
-                newSecret.length == 0
-                        ? newSecret
-                        : allocate(SECRET_BYTES + 2 * Long.BYTES).put(newSecret).array());
+        replace(allocate(SECRET_BYTES + 2 * Long.BYTES).put(newSecret).array());
     }
 
     /** Takes the {@link #snapshot} of a store with the same last sequence, and logs that. */
@@ -121,12 +135,19 @@ public final class ProducerTable {
         return producer;
     }
 
-    /** Adds an unknown producer, whose numbers below {@code number} count as forgotten. */
-    public Producer add(ProducerKey key, long number) {
+    /**
+     * An unknown producer, whose numbers below {@code number} count as forgotten. It stays unknown, and evicts no other, until it gets a sequence or
+     * is {@linkplain #admit admitted}.
+     */
+    public static Producer unknown(ProducerKey key, long number) {
+        return new Producer(key.copy(), number);
+    }
+
+    private Producer add(ProducerKey key, long number) {
         if (producers.size() >= PRODUCERS_MAX) {
             evictOne();
         }
-        Producer producer = new Producer(key.copy(), number);
+        Producer producer = unknown(key, number);
         producers.put(producer.key, producer);
         return producer;
     }
@@ -172,9 +193,19 @@ public final class ProducerTable {
         expectedNumber = number;
     }
 
-    /** Logs that a producer exists, which no run may have done. */
-    public void logKnown(Producer producer) {
-        commit(producer.key.write(begin(KNOWN)).putLong(lastOf(producer)));
+    /** Makes a producer known that has no run, and logs that; does nothing if it is known. */
+    public void admit(Producer producer) {
+        if (!producers.containsKey(producer.key)) {
+            logSecretIfEmpty();
+            commit(producer.key.write(begin(KNOWN)).putLong(producer.last));
+        }
+    }
+
+    /** Precedes the first producer, because a replica that ran an older release meanwhile has skipped the secret. */
+    private void logSecretIfEmpty() {
+        if (isEmpty()) {
+            reset(secret);
+        }
     }
 
     /** Removes the producers that every call has found unused for {@code idleNanos}, and logs that. */
@@ -197,6 +228,7 @@ public final class ProducerTable {
         if (producer != null) {
             expected = null;
             if (!mayExtend || !producer.equals(open) || expectedNumber != openNumber + openCount()) {
+                logSecretIfEmpty();
                 commit(producer.key
                         .write(begin(RUN))
                         .putLong(expectedNumber)
@@ -207,6 +239,14 @@ public final class ProducerTable {
         } else if (open != null) {
             commit(begin(CLOSE).putLong(lastSequence.getAsLong() + 1));
         }
+        if (!isEmpty() && log.needsEntry()) {
+            commit(begin(KEPT));
+        }
+    }
+
+    /** The entry by which a follower forgets all producers. */
+    public static byte[] lostEntry() {
+        return allocate(HEADER_BYTES).putInt(0).put(LOST).array();
     }
 
     private ByteBuffer begin(byte kind) {
@@ -244,6 +284,8 @@ public final class ProducerTable {
                 case CLOSE -> closeRun(in.getLong());
                 case KNOWN -> know(replayed.read(in), in.getLong());
                 case EXPIRED -> forget(replayed.read(in));
+                case KEPT -> {}
+                case LOST -> forgetAll();
                 default -> throw new IllegalArgumentException("Producer entry of kind " + kind + " is unknown");
             }
         }
@@ -301,7 +343,9 @@ public final class ProducerTable {
 
     /** Forgets all producers without logging that, because the table may not match the messages. Their repeats are refused from then on. */
     public void forgetAll() {
-        producers = hasSecret() ? new LinkedHashMap<>(4, 0.75f, true) : Map.of();
+        if (!isEmpty()) {
+            producers.clear();
+        }
         runs = 0;
         open = null;
     }
@@ -330,6 +374,7 @@ public final class ProducerTable {
     private void restore(ByteBuffer in) {
         secret = in.hasRemaining() ? new byte[SECRET_BYTES] : NO_SECRET;
         forgetAll();
+        producers = hasSecret() ? new LinkedHashMap<>(4, 0.75f, true) : Map.of();
         if (hasSecret()) {
             openNumber = in.get(secret).getLong();
             openSequence = in.getLong();

@@ -52,33 +52,30 @@ final class ProducerKeys {
     /** The key of the message's producer, valid until the next call; null if the stamp is not for this stream. */
     @Nullable
     ProducerKey keyOf(Stamp stamp, IncomingMessage message) {
-        if (stamp.isOpen()) {
-            return open(message);
+        if (!table.hasSecret() && stamp.isOpen() && admitsProducers()) {
+            createSecret();
         }
         if (!table.hasSecret()) {
             return null;
         }
         derive(message);
-        return (hash.of(key.low(), key.high(), stamp.number(), stamp.details()) & TAG_MASK) == stamp.tag() ? key : null;
+        return stamp.isOpen() || isSigned(stamp) ? key : null;
     }
 
-    /** A known producer stays one whatever has changed: its first message may be stored, without the id that would reveal a repeat. */
-    private @Nullable ProducerKey open(IncomingMessage message) {
-        boolean admits = admitsProducers();
-        if (admits && !table.hasSecret()) {
-            byte[] secret = new byte[ProducerTable.SECRET_BYTES];
-            SECRETS.nextBytes(secret);
-            reset(secret);
-            start();
-        }
-        if (!table.hasSecret()) {
-            return null;
-        }
-        derive(message);
-        return admits || table.find(key) != null ? key : null;
+    private boolean isSigned(Stamp stamp) {
+        return (hash.of(key.low(), key.high(), stamp.number(), stamp.details()) & TAG_MASK) == stamp.tag();
     }
 
-    private boolean admitsProducers() {
+    private void createSecret() {
+        byte[] secret = new byte[ProducerTable.SECRET_BYTES];
+        SECRETS.nextBytes(secret);
+        textLength = 0;
+        table.reset(secret);
+        start();
+    }
+
+    /** Whether an unknown producer may become known. A known one stays so, because only the table tells whether it repeats a message. */
+    boolean admitsProducers() {
         StreamConfig config = context.config();
         int subjectsBytes = config.subjects().stream()
                 .mapToInt(subject -> subject.getBytes(StandardCharsets.UTF_8).length)
@@ -87,11 +84,6 @@ final class ProducerKeys {
                 && subjectsBytes > 0
                 && subjectsBytes <= SUBJECTS_BYTES_MAX
                 && context.host().producerSupport() == ProducerSupport.COMPLETE;
-    }
-
-    private void reset(byte[] secret) {
-        textLength = 0;
-        table.reset(secret);
     }
 
     private void derive(IncomingMessage message) {
@@ -126,14 +118,16 @@ final class ProducerKeys {
         review();
     }
 
-    /** An older server would neither follow the table nor, as the leader, keep it, so no key stays valid once there is one. */
+    /**
+     * An older server would neither follow the table nor, as the leader, keep it, so all producers are forgotten once there is one. The secret stays,
+     * to recognize and refuse their repeats.
+     */
     private void review() {
         if (!table.hasSecret() || context.store().hasFailed()) {
             return;
         }
-        if (context.host().producerSupport() == ProducerSupport.LACKING) {
-            reset(NOTHING);
-            return;
+        if (!table.isEmpty() && context.host().producerSupport() == ProducerSupport.LACKING) {
+            table.reset(table.secret());
         }
         long now = context.services().clock().nanoTime();
         if (now - expiredAtNanos >= EXPIRY_INTERVAL_NANOS) {

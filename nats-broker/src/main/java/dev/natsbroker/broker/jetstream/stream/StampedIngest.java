@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.store.Producer;
 import dev.natsbroker.broker.jetstream.store.ProducerKey;
 import dev.natsbroker.broker.jetstream.store.ProducerTable;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
@@ -24,6 +25,9 @@ final class StampedIngest {
     private static final ApiError FORGOTTEN =
             new ApiError(409, 11003, "the stream no longer knows whether it has stored this message");
 
+    private static final byte[] NO_ID = {};
+
+    private final WritableStore store;
     private final ProducerTable table;
     private final ProducerKeys keys;
     private final Ingest ingest;
@@ -39,6 +43,7 @@ final class StampedIngest {
             PublishChecks checks,
             MessageIds ids,
             StreamCommit commit) {
+        this.store = context.store();
         this.table = context.store().producers();
         this.keys = keys;
         this.ingest = ingest;
@@ -47,7 +52,7 @@ final class StampedIngest {
         this.commit = commit;
     }
 
-    /** Handles a message and responds to its producer; returns false, and does nothing, unless it has a stamp for this stream. */
+    /** Handles a message and responds to its producer; returns false, and does nothing, unless the stream honours its stamp. */
     boolean publish(IncomingMessage message) {
         ProducerKey key = stamp.read(message.reply(), message.replyOffset(), message.replyLength())
                 ? keys.keyOf(stamp, message)
@@ -58,12 +63,7 @@ final class StampedIngest {
         Producer producer = table.find(key);
         boolean waitsForNoOther = stamp.floor() == stamp.number();
         if (producer == null) {
-            if (stamp.isOpen() || (waitsForNoOther && !stamp.isRepeat())) {
-                take(table.add(key, stamp.number()), key, message);
-            } else {
-                commit.refused(stamp.isRepeat() ? FORGOTTEN : GAP, message);
-            }
-            return true;
+            return publishUnknown(key, waitsForNoOther, message);
         }
         long last = table.lastOf(producer);
         if (stamp.number() <= last) {
@@ -76,12 +76,28 @@ final class StampedIngest {
         return true;
     }
 
+    private boolean publishUnknown(ProducerKey key, boolean waitsForNoOther, IncomingMessage message) {
+        if (!stamp.isOpen() && (stamp.isRepeat() || !waitsForNoOther)) {
+            commit.refused(stamp.isRepeat() ? FORGOTTEN : GAP, message);
+            return true;
+        }
+        if (!keys.admitsProducers()) {
+            return false;
+        }
+        take(ProducerTable.unknown(key, stamp.number()), key, message);
+        return true;
+    }
+
     private void take(Producer producer, ProducerKey key, IncomingMessage message) {
         table.useUp(producer, stamp.number() - 1, stamp.floor());
+        byte[] fallbackId = stamp.hasFallbackId() ? message.headers().copy(PublishHeader.MSG_ID) : NO_ID;
         PublishChecks.Verdict verdict = check(message);
         if (verdict == PublishChecks.Verdict.DUPLICATE) {
             table.useUp(producer, stamp.number(), stamp.floor());
-            acknowledgeDuplicate(message.duplicateOf(), producer, key, message);
+            if (!store.isFull()) {
+                table.admit(producer);
+            }
+            answer(message.duplicateOf(), StreamCommit.DUPLICATE_FIELD, key, message);
             return;
         }
         long sequence = 0;
@@ -91,6 +107,9 @@ final class StampedIngest {
             sequence = store(producer, message, verdict == PublishChecks.Verdict.STORE);
         }
         if (sequence > 0) {
+            if (fallbackId.length > 0) { // reveals a repeat even if the producer is forgotten
+                ids.storedWithout(fallbackId, sequence, message.message().timeNanos);
+            }
             ingest.acknowledgeOrdered(sequence, keyField(key), message);
         } else if (!stamp.isStrict()) {
             table.useUp(producer, stamp.number(), stamp.floor());
@@ -99,7 +118,7 @@ final class StampedIngest {
 
     private PublishChecks.Verdict check(IncomingMessage message) {
         if (stamp.hasFallbackId() && message.headers().has(PublishHeader.MSG_ID)) {
-            message.duplicateOf(originalOf(message)); // a leader that ignores stamps may have stored it
+            message.duplicateOf(originalOf(message)); // stored before its producer was known, or was forgotten
             if (message.duplicateOf() > 0) {
                 return PublishChecks.Verdict.DUPLICATE;
             }
@@ -131,17 +150,10 @@ final class StampedIngest {
         }
         long original = originalOf(message);
         if (original > 0) {
-            acknowledgeDuplicate(original, producer, key, message);
+            answer(original, StreamCommit.DUPLICATE_FIELD, key, message);
         } else {
             commit.refused(producer.remembers(stamp.number()) ? PASSED : FORGOTTEN, message);
         }
-    }
-
-    private void acknowledgeDuplicate(long original, Producer producer, ProducerKey key, IncomingMessage message) {
-        if (stamp.isOpen()) {
-            table.logKnown(producer);
-        }
-        answer(original, StreamCommit.DUPLICATE_FIELD, key, message);
     }
 
     private void answer(long sequence, String furtherFields, ProducerKey key, IncomingMessage message) {

@@ -5,6 +5,7 @@ import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.config;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.stream.TestProducer;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
@@ -16,6 +17,7 @@ import io.nats.client.Subscription;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.OrderedConsumerConfiguration;
+import io.nats.client.impl.Headers;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -321,6 +323,61 @@ class ReplicatedStreamsTest {
         assertThat(created.nextMessage(Await.LIMIT).getSubject()).endsWith(".saved.c");
         cluster.await("three replicas", () -> app.serversOf("saved").size() == 3);
         assertThat(app.consumeUpTo("saved", "c", 5)).hasSameElementsAs(texts(3, 5));
+    }
+
+    @Test
+    void shouldKnowNoProducerAfterARestoreAndStoreWhatItAcknowledges() throws Exception {
+        app.create("stamped", 3, "");
+        TestProducer producer = new TestProducer("_R.", 1);
+        Subscription acks = subscribeEverywhere("_R.*");
+        producer.opened(stamped(producer.open(), "one", acks));
+        ClusterClient.Backup backup = app.backUp("stamped");
+        stamped(producer.reply(2, 0, 0), "lost", acks);
+
+        restoreAndAwait("stamped", backup);
+
+        assertThat(stamped(producer.reply(2, 0, TestProducer.REPEAT), "two", acks))
+                .isEqualTo("{\"stream\":\"stamped\",\"seq\":2}");
+        assertThat(app.contents("stamped")).containsExactly("one", "two");
+    }
+
+    /** Sends it again while the stream has no leader. */
+    private static String stamped(String reply, String text, Subscription acks) throws InterruptedException {
+        while (true) {
+            app.connection().publish("stamped.x", reply, text.getBytes(StandardCharsets.UTF_8));
+            Message ack = acks.nextMessage(Await.LIMIT);
+            if (!ack.isStatusMessage()) {
+                return new String(ack.getData(), StandardCharsets.UTF_8);
+            }
+        }
+    }
+
+    private static void restoreAndAwait(String stream, ClusterClient.Backup backup) throws InterruptedException {
+        app.api("STREAM.DELETE." + stream, "");
+        app.restore(stream, backup);
+        cluster.await("three replicas", () -> app.serversOf(stream).size() == 3);
+    }
+
+    @Test
+    void shouldKeepTheKeysInHeadersThroughABackup() throws Exception {
+        app.create("keyed", 3, "");
+        app.ok(
+                "CONSUMER.CREATE.keyed.c",
+                "{'stream_name':'keyed','config':{'durable_name':'c','ack_policy':'explicit',"
+                        + "'ack_wait':3600000000000,'max_ack_pending':1,'metadata':{'broker.parallel_keys':'10'}}}");
+        for (String text : List.of("a1", "a2", "b1", "b2")) {
+            app.ask("keyed.x", new Headers().put("Nats-Msg-Id", text).put("Nats-Msg-Key", text.substring(0, 1)), text);
+        }
+        Subscription first = app.pull("keyed", "c", "2");
+        assertThat(first.nextMessage(Await.LIMIT).getData()).asString().isEqualTo("a1");
+        Message other = first.nextMessage(Await.LIMIT);
+
+        restoreAndAwait("keyed", app.backUp("keyed"));
+
+        other.ackSync(Await.LIMIT);
+        assertThat(app.pull("keyed", "c", "1").nextMessage(Await.LIMIT).getData())
+                .asString()
+                .isEqualTo("b2");
     }
 
     /** Returns when all servers know of the subscription. */

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SteppedSync;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.lane.Lane;
@@ -437,5 +438,14 @@ final class EngineLife implements AutoCloseable {
         public boolean isEnabled(Level level) {
             return level != Level.TRACE && level != Level.DEBUG;
         }
+    }
+
+    /** Does something with the store of a stream, on its lane. */
+    void withStore(String stream, Consumer<StreamStore> work) {
+        Lane control = Objects.requireNonNull(engine).setup().control();
+        await(control.submit(() -> served().require(stream).ask(running -> {
+            work.accept(running.stream().store());
+            return true;
+        })));
     }
 }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import static dev.natsbroker.broker.jetstream.stream.TestProducer.FALLBACK_ID;
+import static dev.natsbroker.broker.jetstream.stream.TestProducer.OPEN;
 import static dev.natsbroker.broker.jetstream.stream.TestProducer.REPEAT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,6 +108,52 @@ class ProducerRecoveryTest {
             start(server.disk.image(true));
 
             assertThat(ask("s", second.reply(2, 0, REPEAT), "", "")).contains("\"seq\":4,\"ordered\":true");
+        }
+
+        @Test
+        void shouldLogNothingForARepeatOfSuchAFirstMessage() {
+            String id = "NATS/1.0\r\nNats-Msg-Id: one\r\n\r\n";
+            TestProducer second = new TestProducer("_R.", 2);
+            ask("s", "_R.1", id, "");
+            String first = ask("s", second.open(), id, "");
+            long operations = server.disk.operations();
+
+            assertThat(ask("s", second.open(), id, "")).isEqualTo(first);
+            assertThat(server.disk.operations()).isEqualTo(operations);
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void shouldKeepAFallbackIdLongerThanTheSecret(boolean losesPower) throws IOException {
+            String id = "NATS/1.0\r\nNats-Msg-Id: one\r\n\r\n";
+            TestProducer second = new TestProducer("_R.", 2);
+            ask("s", second.reply(1, 0, OPEN | FALLBACK_ID), id, "");
+            start(losesPower ? server.disk.image(true) : stop());
+            SimulatedDisk disk = stop();
+            disk.flipRandomBit(tables(disk).get(0));
+
+            start(disk);
+
+            assertThat(ask("s", second.reply(1, 0, OPEN | REPEAT | FALLBACK_ID), id, ""))
+                    .contains("\"seq\":3,\"duplicate\": true");
+        }
+
+        @Test
+        void shouldNotReturnToAnEarlierTableThatACrashHasLeft() throws IOException {
+            SimulatedDisk disk = stop();
+            Path table = tables(disk).get(0);
+            byte[] earlier = disk.read(table);
+            start(disk);
+            server.withStore("s", store -> store.producers().replace(new byte[0]));
+            disk = stop();
+            try (DiskFile file = disk.open(table)) {
+                file.write(ByteBuffer.wrap(earlier), 0);
+            }
+
+            start(disk);
+
+            assertThat(server.log).noneMatch(line -> line.contains("what the producers have stored"));
+            assertThat(send(3, 0, 0)).isEqualTo("{\"stream\":\"s\",\"seq\":3}");
         }
 
         @Test

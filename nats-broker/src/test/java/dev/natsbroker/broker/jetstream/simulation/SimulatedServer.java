@@ -28,6 +28,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.Takeover;
@@ -353,6 +354,14 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         CompletableFuture<T> result = control.ask(() -> work.apply(node)).thenCompose(begun -> begun);
         assertThat(world.runUntil(Duration.ofMinutes(1), result::isDone)).isTrue();
         return result.join();
+    }
+
+    /** Does something with the store of a stream that this server leads, on its lane. */
+    void withStore(String stream, Consumer<StreamStore> work) {
+        ask(any -> engine.account(account.name()).require(stream).ask(running -> {
+            work.accept(running.stream().store());
+            return true;
+        }));
     }
 
     boolean listensTo(String subject) {

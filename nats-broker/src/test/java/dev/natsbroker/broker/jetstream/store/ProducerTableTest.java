@@ -27,7 +27,8 @@ class ProducerTableTest {
     }
 
     private void store(ProducerTable table, int name, long number, long floor) {
-        Producer producer = Objects.requireNonNullElseGet(table.find(key(name)), () -> table.add(key(name), number));
+        Producer producer =
+                Objects.requireNonNullElseGet(table.find(key(name)), () -> ProducerTable.unknown(key(name), number));
         table.useUp(producer, number - 1, floor);
         table.expect(producer, number);
         table.beforeAdvance();
@@ -44,7 +45,9 @@ class ProducerTableTest {
             store(leader, 1, number, number);
         }
 
-        assertThat(entries).as("the secret and one run").isEqualTo(2);
+        assertThat(entries)
+                .as("the secret, that again for the first producer, and one run")
+                .isEqualTo(3);
         assertThat(follower.lastOf(find(follower, 1))).isEqualTo(100);
         assertThat(follower.sequenceOf(find(follower, 1), 100)).isEqualTo(100);
     }
@@ -60,6 +63,15 @@ class ProducerTableTest {
 
         assertThat(follower.lastOf(find(follower, 2))).isZero();
         assertThat(follower.lastOf(find(follower, 1))).isOne();
+    }
+
+    @Test
+    void shouldGiveTheSecretWithTheFirstProducerToAReplicaThatHasSkippedIt() {
+        follower.restore(new byte[0]);
+
+        store(leader, 1, 1, 1);
+
+        assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
     }
 
     @Test

@@ -177,10 +177,46 @@ class StampedPublishTest {
         use(builder -> builder.maxMsgSize(20));
 
         send(producer.reply(1, 0, OPEN | FALLBACK_ID), "Nats-Msg-Id: 0123456789");
-        send(new TestProducer("_INBOX.a.", 2).reply(1, 0, OPEN | FALLBACK_ID), "Nats-Msg-Id: 0123456789", "A: b");
+        send(new TestProducer("_INBOX.a.", 2).reply(1, 0, OPEN | FALLBACK_ID), "Nats-Msg-Id: 9876543210", "A: b");
 
         assertThat(fixture.headers(1)).isEmpty();
         assertThat(fixture.headers(2)).isEqualTo(StreamFixture.block("A: b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRecognizeTheFirstMessageOfAForgottenProducerByItsFallbackId(boolean isSkipped) {
+        use(builder -> builder.retention(isSkipped ? RetentionPolicy.INTEREST : RetentionPolicy.LIMITS));
+        send(1, 0, OPEN | FALLBACK_ID, "Nats-Msg-Id: one");
+
+        fixture.lane().run(fixture.store().producers()::forgetAll);
+
+        assertThat(send(1, 0, OPEN | REPEAT | FALLBACK_ID, "Nats-Msg-Id: one"))
+                .contains("\"seq\":1,\"duplicate\": true,\"ordered\":true");
+        assertThat(send("_INBOX.other", "Nats-Expected-Last-Msg-Id: one")).isEqualTo(plain(2));
+    }
+
+    @Test
+    void shouldEvictNoProducerForFirstMessagesThatItRefuses() {
+        open();
+        send(2, 0, 0);
+        send("_INBOX.other");
+
+        for (int name = 0; name < 10_000; name++) {
+            post(new TestProducer("_INBOX.b.", name).open(), REFUSED);
+        }
+
+        assertThat(answers()).hasSize(10_000).allMatch(answer -> answer.contains("10060"));
+        assertThat(send(2, 0, REPEAT)).isEqualTo(ordered(2));
+    }
+
+    @Test
+    void shouldAnswerADuplicateOnAFullDiskWithoutLoggingItsProducer() {
+        send("_INBOX.other", "Nats-Msg-Id: one");
+        fixture.diskFull(true);
+
+        assertThat(send(producer.open(), "Nats-Msg-Id: one")).contains("\"seq\":1,\"duplicate\": true");
+        assertThat(fixture.store().producers().isEmpty()).isTrue();
     }
 
     @Test

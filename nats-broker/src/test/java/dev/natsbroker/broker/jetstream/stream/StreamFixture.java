@@ -82,6 +82,9 @@ public final class StreamFixture implements AutoCloseable {
                     if (method.getName().equals("position")) {
                         return position;
                     }
+                    if (method.getName().equals("isFull")) {
+                        return space <= 0;
+                    }
                     if (method.getName().equals("append") && space-- <= 0) {
                         throw new StoreFullException("full", new IOException("no space left on device"));
                     }

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.journal.JournalRecovery;
+import dev.natsbroker.broker.jetstream.store.ProducerTable;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
@@ -24,6 +26,8 @@ final class StreamReplay {
     /** More messages than fit into a journal file. */
     private static final int MISSING_MAX = 1 << 21;
 
+    private static final byte[] PRODUCERS_LOST = ProducerTable.lostEntry();
+
     private final StoreContext context;
     private final FileMessages messages;
     private final FileMetadata metadata;
@@ -41,6 +45,9 @@ final class StreamReplay {
 
     /** Whether entries may be missing between the messages, so that nothing says whose they are. */
     private boolean hasGaps;
+
+    /** The position after the last entry for the producers. */
+    private long producersAt;
 
     /** The checkpoint covers the journal up to this position; consumers have their own positions. */
     private long checkpointPosition;
@@ -69,7 +76,22 @@ final class StreamReplay {
 
     /** Replays an intact entry. */
     void take(byte type, byte[] bytes, int offset, int length, long position) {
+        if (type == JournalEntries.PRODUCERS) {
+            producersAt = position;
+        } else if (producersAt <= context.log().blockStart() && advances(type, bytes, offset)) {
+            // The leader of this block has no producers. As an entry, this also reaches a table that is being repaired.
+            producersAt = position;
+            apply(JournalEntries.PRODUCERS, PRODUCERS_LOST, 0, PRODUCERS_LOST.length, position);
+        }
         groups.take(type, bytes, offset, length, position);
+    }
+
+    private boolean advances(byte type, byte[] bytes, int offset) {
+        return type == JournalEntries.APPEND
+                || type == JournalEntries.SKIP
+                || (type == JournalEntries.PURGE
+                        && Bytes.getLong(bytes, offset + Long.BYTES)
+                                > messages.totals().last());
     }
 
     private void apply(byte type, byte[] bytes, int offset, int length, long position) {

@@ -114,13 +114,23 @@ public final class MessageIds {
     /** Records the id of a stored message. */
     public void stored(PublishHeaders headers, long sequence, long dateNanos) {
         lastLength = headers.length(PublishHeader.MSG_ID);
-        if (lastLength == 0) {
-            return;
+        if (lastLength > 0) {
+            add(headers.bytes(), headers.start(PublishHeader.MSG_ID), lastLength, sequence, dateNanos);
         }
-        int start = headers.start(PublishHeader.MSG_ID);
-        last(headers.bytes(), start, lastLength);
+    }
+
+    /** Records the id of the last message, which was stored or skipped without that header. */
+    public void storedWithout(byte[] id, long sequence, long dateNanos) {
         if (isOn()) {
-            table.put(headers.bytes(), start, lastLength, sequence, dateNanos);
+            store.logId(id, 0, id.length, sequence, dateNanos);
+        }
+        add(id, 0, id.length, sequence, dateNanos);
+    }
+
+    private void add(byte[] bytes, int start, int length, long sequence, long dateNanos) {
+        last(bytes, start, length);
+        if (isOn()) {
+            table.put(bytes, start, length, sequence, dateNanos);
             if (timer == null) {
                 timer = context.services().lane().timers().after(windowNanos, this::release);
             }

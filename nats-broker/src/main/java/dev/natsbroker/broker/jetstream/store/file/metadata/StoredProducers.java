@@ -22,26 +22,36 @@ import org.jspecify.annotations.Nullable;
  * Persists the {@link ProducerTable} of a stream. Each checkpoint writes it under its own number, because a table is right only for the
  * messages that it was captured with: one that an older release has left behind must not pass for current. Owned by the stream's lane.
  */
-public final class StoredProducers {
+public final class StoredProducers implements ProducerTable.Log {
     private final StoreContext context;
     private final ProducerTable table;
 
     /** The file of the last checkpoint that was loaded or captured. */
     private @Nullable Path file;
 
+    /** The position after the last entry that this server has logged. */
+    private long loggedAt;
+
     public StoredProducers(StoreContext context, LongSupplier lastSequence) {
         this.context = context;
-        this.table = new ProducerTable(lastSequence, this::log);
+        this.table = new ProducerTable(lastSequence, this);
     }
 
     public ProducerTable table() {
         return table;
     }
 
-    private void log(byte[] entry, int length) {
+    @Override
+    public void append(byte[] entry, int length) {
         context.health().ensureAlive();
         context.entries().producers(entry, length);
         context.progress().markDirty();
+        loggedAt = context.log().position();
+    }
+
+    @Override
+    public boolean needsEntry() {
+        return loggedAt <= context.log().blockStart();
     }
 
     /** Applies an entry of the log. */
@@ -65,7 +75,7 @@ public final class StoredProducers {
                 context.disk().delete(path);
             }
         }
-        if (best != null && read(best) && StreamFiles.checkpointOfProducers(best) != number) {
+        if (best != null && read(best) && table.hasSecret() && StreamFiles.checkpointOfProducers(best) != number) {
             lose(best + " does not belong to the last checkpoint");
         }
     }
@@ -97,14 +107,17 @@ public final class StoredProducers {
         }
     }
 
-    /** Captures the file for checkpoint {@code number}, if the stream needs one, and adds the one before it to {@code obsolete}. */
+    /**
+     * Captures the file for checkpoint {@code number}, and adds the one before it to {@code obsolete}. A stream that has lost its secret writes an
+     * empty one, because a crash may leave the one before it.
+     */
     public @Nullable NewFile capture(long number, List<Path> obsolete) {
         Path next = context.files().producers(number);
         if (file != null) {
             obsolete.add(file);
         }
         obsolete.remove(next); // the numbers start again after the loss of a checkpoint
-        file = table.hasSecret() ? next : null;
+        file = table.hasSecret() || file != null ? next : null;
         return file == null
                 ? null
                 : new NewFile(file, FileFrame.of(FileFrame.PRODUCERS, context.asset(), table.snapshot()));

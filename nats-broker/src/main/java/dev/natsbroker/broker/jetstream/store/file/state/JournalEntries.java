@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  *   CONSUMER_EFFECT  id u32 | effect
  *   GROUP_BEGIN      nothing: what follows up to GROUP_END is applied together, or not at all
  *   GROUP_END        nothing
- *   MESSAGE_ID       sequence u64 | date i64 | id, of a message that was skipped
+ *   MESSAGE_ID       sequence u64 | date i64 | id, of a message that was skipped, or stored without it
  *   NOTE             the stream's note
  *   PRODUCERS        a change of the {@link dev.natsbroker.broker.jetstream.store.ProducerTable}
  * </pre>
