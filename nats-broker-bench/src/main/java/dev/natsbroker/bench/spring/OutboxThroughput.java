@@ -118,7 +118,7 @@ final class OutboxThroughput {
             figures.put("ms until the rest is published, keys: " + keys, secondsUntilEmpty() * 1000);
         }
         figures.put("rows/s from a backlog, keys: " + KEYS, relayRate(BACKLOG, KEYS));
-        figures.put("rows/s from a backlog, keys: 1", relayRate(BACKLOG / 4, 1));
+        figures.put("rows/s from a backlog, keys: 1", relayRate(BACKLOG, 1));
         figures.put("median ms from commit to listener", latency());
         return figures;
     }
