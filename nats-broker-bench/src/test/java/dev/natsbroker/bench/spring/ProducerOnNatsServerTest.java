@@ -45,8 +45,9 @@ class ProducerOnNatsServerTest extends ProducerFixture {
         Subscription in = connection.subscribe("in");
         connection.flush(LIMIT);
         JetStreamOperations jetStream = template(url);
-        jetStream.publishAsync("in", "0");
+        CompletableFuture<PublishAck> opening = jetStream.publishAsync("in", "0");
         passOn(connection, in.nextMessage(LIMIT), true);
+        opening.join();
 
         // when
         CompletableFuture<PublishAck> unanswered = jetStream.publishAsync("in", "1");
