@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public interface JetStreamOperations {
-    /** Publishes, and waits until the server has stored the message. */
+    /** Publishes, and waits until the server has stored the message. Within its timeout it is repeated as needed, and stored once. */
     PublishAck publish(String subject, @Nullable Object payload);
 
     /**
-     * Publishes asynchronously. A stream stores the messages that succeed in the order of their calls; one that could only be stored behind a
-     * later message fails. Blocks while 4,096 messages, up to 65,536 for a fast stream, or 64 MiB await their acknowledgements, at most for
-     * the timeout.
+     * Publishes asynchronously. A stream stores the messages once and in the order of their calls, also through a reconnect or a change of
+     * leader, for which they wait up to the delivery timeout. If one fails all the same, so do the later ones with its
+     * {@linkplain StreamMessageSpec#key key}, until the application has seen that. Blocks while 4,096 messages, more for a fast stream, or
+     * 64 MiB await their acknowledgements, at most for the timeout.
      */
     CompletableFuture<PublishAck> publishAsync(String subject, @Nullable Object payload);
 

@@ -67,7 +67,7 @@ public interface StreamMessageSpec {
      */
     StreamMessageSpec deliverOnSchedule(String schedule, String target);
 
-    /** Sets how long to wait for the publish acknowledgement. */
+    /** Sets how long to wait for the publish acknowledgement, in place of the publish timeout or the delivery timeout. */
     StreamMessageSpec timeout(Duration timeout);
 
     /** Publishes, and waits until the server has stored the message. */

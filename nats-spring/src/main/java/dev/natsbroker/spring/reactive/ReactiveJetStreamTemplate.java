@@ -25,7 +25,7 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
     private final PayloadConverters converters;
     private final PublishCalls calls;
 
-    /** Creates a template with a 5 s timeout for publish acknowledgements and no observations. */
+    /** Creates a template with a delivery timeout of two minutes and no observations. */
     public ReactiveJetStreamTemplate(NatsConnectionFactory connections, PayloadConverters converters) {
         this(new JetStreamTemplate(connections, converters), connections, converters);
     }
