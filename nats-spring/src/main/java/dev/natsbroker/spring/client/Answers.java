@@ -21,6 +21,7 @@ final class Answers {
     private final Sessions sessions;
     private final PlainQueues plain;
     private final Patience patience;
+    private final SubjectCheck subjectCheck;
     private final SipHash ownKey;
 
     Answers(
@@ -35,6 +36,7 @@ final class Answers {
         this.sessions = sessions;
         this.plain = plain;
         this.patience = patience;
+        this.subjectCheck = new SubjectCheck(port, ledger, sessions);
         this.ownKey = ownKey;
     }
 
@@ -155,7 +157,14 @@ final class Answers {
                 && (!failure.isOutage() || failure.errorCode() == ErrorCodes.DUPLICATE_IN_PROCESS)) {
             // The doubt remains, since the stream may have forgotten the id. Only an earlier probe can be "in process".
             queue.answered();
-            ledger.end(publish, publish.failure(PublishFailure.NO_ANSWER).overtaken(), now);
+            PublishFailure refusal = publish.refusal();
+            boolean wasRefused = refusal != null && refusal.isUnmetExpectation();
+            ledger.end(
+                    publish,
+                    wasRefused
+                            ? refusal
+                            : publish.failure(PublishFailure.NO_ANSWER).overtaken(),
+                    now);
         } else if (failure.isOutage()) {
             publish.refused(failure);
             if (wasUnderWay) {
@@ -163,6 +172,15 @@ final class Answers {
             }
         } else {
             refused(publish, queue, failure, now);
+        }
+    }
+
+    /** Takes what a queue has under way for lost. */
+    void silent(StreamQueue queue, long now) {
+        queue.silent(now);
+        ProducerSession session = queue.session();
+        if (session != null) {
+            subjectCheck.begin(session);
         }
     }
 
@@ -186,6 +204,9 @@ final class Answers {
             ledger.closeOpening(publish);
             publish.doWithoutId();
             queue.restart(now);
+        } else if (failure.isUnmetExpectation() && queue.session() == null && Attempts.canProbe(publish, port)) {
+            publish.becomeProbe(); // its own earlier attempt may be why
+            queue.restart(now);
         } else {
             queue.answered();
             ledger.giveUp(publish, failure, now);
@@ -200,7 +221,7 @@ final class Answers {
         }
         ProducerSession session = queue.session();
         if (session != null && refusal.cause() == Cause.NO_RESPONDERS) {
-            checkSubject(session, publish.subject());
+            subjectCheck.begin(session);
         }
         for (PendingPublish each : queue.toList()) {
             PublishFailure own = each.refusal();
@@ -215,24 +236,5 @@ final class Answers {
                 ledger.giveUp(each, refusal, now);
             }
         }
-    }
-
-    /** The stream may have been deleted, or have given up the subject, whose messages would then hold up all others. */
-    private void checkSubject(ProducerSession session, String subject) {
-        if (!session.beginLookup()) {
-            return;
-        }
-        port.lookUp(subject, (answer, now) -> {
-            session.endLookup();
-            boolean isGone = answer.knowledge() == StreamLookup.Knowledge.NO_STREAM
-                    || (answer.stream() != null && !answer.stream().equals(session.stream()));
-            // Only the session can settle a doubt, and the lookup may have been answered in another domain.
-            if (isGone && session.queue().toList().stream().noneMatch(PendingPublish::isInDoubt)) {
-                session.end();
-                if (session.hasDomain()) {
-                    sessions.hasHadStream(subject, now);
-                }
-            }
-        });
     }
 }

@@ -57,6 +57,9 @@ final class Attempts {
     }
 
     PublishFailure timeoutOf(PendingPublish publish) {
+        if (PublishFailure.NO_ANSWER.equals(publish.doubt())) {
+            return PublishFailure.timedOut(publish.message().timeouts().total());
+        }
         PublishFailure refusal = publish.refusal();
         if (refusal != null) {
             return refusal;
@@ -72,10 +75,10 @@ final class Attempts {
             queue.pause(now);
             return false;
         }
-        if (place == PlainQueues.Place.OVERTAKEN && canProbe(publish)) {
+        if (place == PlainQueues.Place.OVERTAKEN && canProbe(publish, port)) {
             publish.becomeProbe();
         } else if (place == PlainQueues.Place.OVERTAKEN) {
-            PublishFailure last = publish.failure(timeoutOf(publish));
+            PublishFailure last = Objects.requireNonNullElseGet(publish.doubt(), () -> timeoutOf(publish));
             ledger.end(publish, last.verdict() == Verdict.REFUSED ? last : last.overtaken(), now);
             return true;
         }
@@ -95,7 +98,7 @@ final class Attempts {
     }
 
     /** A cluster of nats-server blocks the id of a refused probe for the duplicate window, and the application may want to use its own again. */
-    private boolean canProbe(PendingPublish publish) {
+    static boolean canProbe(PendingPublish publish, PublishQueue.Port port) {
         return publish.isInDoubt()
                 && (publish.addedId() != null || !port.isClustered())
                 && (long) publish.message().size() + PROBE_HEADERS <= port.maxPayload();

@@ -95,6 +95,9 @@ final class MessageRepair {
     }
 
     private void report(String subject) {
+        if (Stamp.in(subject) != null) {
+            changes.clear(); // a stream's refusal with a status, which the producer reports
+        }
         if (changes.isEmpty()) {
             return;
         }

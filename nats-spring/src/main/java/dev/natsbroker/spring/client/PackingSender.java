@@ -88,9 +88,15 @@ final class PackingSender {
         Headers given = publish.message().headers();
         String id = publish.addedId();
         Headers all = id == null ? given : new Headers(given).put(NatsJetStreamConstants.MSG_ID_HDR, id);
-        return publish.isProbe()
-                ? new Headers(all).put(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, NO_SUCH_ID)
-                : all;
+        if (!publish.isProbe()) {
+            return all;
+        }
+        Headers probe = new Headers(all).put(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, NO_SUCH_ID);
+        probe.remove(
+                NatsJetStreamConstants.EXPECTED_LAST_SEQ_HDR,
+                NatsJetStreamConstants.EXPECTED_LAST_SUB_SEQ_HDR,
+                NatsJetStreamConstants.EXPECTED_LAST_SUB_SEQ_SUB_HDR);
+        return probe;
     }
 
     /** As {@link #send}, but may hold the message until its pack is full or {@link #flush} is called. */

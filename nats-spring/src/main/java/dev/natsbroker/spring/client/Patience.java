@@ -40,6 +40,12 @@ final class Patience {
         return knowledgeOf(publish) == StreamLookup.Knowledge.NO_STREAM;
     }
 
+    /** Whether the time for a subject without a stream is over. */
+    boolean hasRunOut(PendingPublish publish, long now) {
+        return now - publish.call().calledAt()
+                >= publish.message().timeouts().withoutStream().toNanos();
+    }
+
     private boolean mayHaveStream(PendingPublish publish) {
         return switch (knowledgeOf(publish)) {
             case UNKNOWN, STREAM -> true;

@@ -225,7 +225,7 @@ final class PendingPublish {
     /** The failure to report if it is given up for {@code reason}: after an attempt with an unknown outcome, "not stored" may be untrue. */
     PublishFailure failure(PublishFailure reason) {
         PublishFailure unknown = doubt();
-        return unknown == null || reason.verdict() == Verdict.UNKNOWN ? reason : unknown;
+        return unknown == null || reason.verdict() == Verdict.UNKNOWN ? reason : unknown.andThen(reason);
     }
 
     /** Counts a refusal of itself or of the message that it waits behind, and returns how many there have been. */

@@ -110,6 +110,13 @@ final class PlainQueues {
         return !shared.isEmpty() && (shared.isInTrouble() || !sorted.isEmpty());
     }
 
+    /** Whether the subject's messages wait for an unavailable stream, as far as that is known without a lookup. */
+    boolean mayBeInTrouble(String subject) {
+        Destination destination = destinations.get(subject);
+        StreamQueue queue = destination == null || !destination.isResolved() ? null : sorted.get(destination.group());
+        return shared.isInTrouble() || (queue != null && queue.isInTrouble());
+    }
+
     /** Moves the leading messages whose streams are known out of the shared queue, and returns the queues that have got some. */
     Set<StreamQueue> sort(long now) {
         Set<StreamQueue> changed = new LinkedHashSet<>();

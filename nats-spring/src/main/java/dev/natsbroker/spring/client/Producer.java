@@ -183,7 +183,7 @@ public final class Producer {
     }
 
     private boolean hasRoomFor(StreamMessage message, long now) {
-        return ledger.hasRoomFor(message, window.size(now));
+        return queue.hasRoomFor(message, window.size(now), now);
     }
 
     /** Returns null if the message may now be added. */
@@ -304,6 +304,7 @@ public final class Producer {
             lock.unlock();
             update(queue::abandon);
         }
+        counts.flush();
         completions.awaitAll(limit.compareTo(CALLBACKS_LIMIT) < 0 ? limit : CALLBACKS_LIMIT);
         return abandoned;
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import io.nats.client.JetStreamApiException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,7 @@ public record PublishFailure(
             Verdict.REFUSED_FOR_NOW,
             Cause.NO_RESPONDERS,
             "no stream has this subject, or the stream has no leader for the moment");
-    static final PublishFailure NO_ANSWER =
-            of(Verdict.UNKNOWN, Cause.NO_ANSWER, "no acknowledgement has arrived in time");
+    static final PublishFailure NO_ANSWER = of(Verdict.UNKNOWN, Cause.NO_ANSWER, "it has got no acknowledgement");
     static final PublishFailure NOT_A_STREAM = of(
             Verdict.UNKNOWN,
             Cause.NOT_A_STREAM,
@@ -71,6 +71,10 @@ public record PublishFailure(
         return of(Verdict.REFUSED_FOR_NOW, Cause.NOT_SENT, why);
     }
 
+    static PublishFailure timedOut(Duration timeout) {
+        return of(Verdict.UNKNOWN, Cause.NO_ANSWER, "it had no reply within " + timeout.toMillis() + " ms");
+    }
+
     /** For an error of the server. */
     static PublishFailure of(JetStreamApiException error) {
         int code = error.getApiErrorCode();
@@ -84,11 +88,7 @@ public record PublishFailure(
         } else {
             verdict = Verdict.REFUSED;
         }
-        Cause cause = switch (code) {
-            case ErrorCodes.PRODUCER_OVERTAKEN -> Cause.OVERTAKEN;
-            case ErrorCodes.PRODUCER_FORGOTTEN -> Cause.NO_ANSWER;
-            default -> Cause.ERROR;
-        };
+        Cause cause = code == ErrorCodes.PRODUCER_FORGOTTEN ? Cause.NO_ANSWER : Cause.ERROR;
         return new PublishFailure(
                 verdict, cause, error.getErrorDescription() + " (err_code " + code + ")", error, null);
     }
@@ -111,6 +111,18 @@ public record PublishFailure(
                 || cause == Cause.CONNECTION
                 || (detail instanceof JetStreamApiException error
                         && ErrorCodes.isBusy(error.getErrorCode(), error.getApiErrorCode()));
+    }
+
+    /** Whether the stream has refused the message for the sequence that it expects, which it checks before it looks for a duplicate. */
+    boolean isUnmetExpectation() {
+        return errorCode() == ErrorCodes.WRONG_LAST_SEQUENCE;
+    }
+
+    /** For a message in this doubt that is given up for another reason. */
+    PublishFailure andThen(PublishFailure reason) {
+        return cause == Cause.NO_ANSWER
+                ? new PublishFailure(verdict, cause, why + ", and then " + reason.why, detail, chain)
+                : this;
     }
 
     /** For a message with this last answer, which a later one has overtaken. */

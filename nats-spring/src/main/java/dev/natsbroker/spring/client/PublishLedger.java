@@ -38,8 +38,8 @@ final class PublishLedger {
         return bytes;
     }
 
-    boolean hasRoomFor(StreamMessage message, int messagesMax) {
-        return byOrder.isEmpty() || (size() < messagesMax && bytes + message.size() <= BYTES_MAX);
+    boolean hasRoomFor(StreamMessage message, int messagesMax, long bytesMax) {
+        return byOrder.isEmpty() || (size() < messagesMax && bytes + message.size() <= bytesMax);
     }
 
     boolean isHalfFull() {

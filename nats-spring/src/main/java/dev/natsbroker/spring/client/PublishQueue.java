@@ -66,6 +66,24 @@ final class PublishQueue {
         return ledger;
     }
 
+    /** Whether a further message may be added. Those that wait for an unavailable stream take no room from the other streams. */
+    boolean hasRoomFor(StreamMessage message, int messagesMax, long now) {
+        if (ledger.hasRoomFor(message, messagesMax, PublishLedger.BYTES_MAX)) {
+            return true;
+        }
+        ProducerSession session = sessionFor(message, now);
+        if (session != null ? session.queue().isInTrouble() : plain.mayBeInTrouble(message.subject())) {
+            return false;
+        }
+        int waiting = queues().stream()
+                .filter(StreamQueue::isInTrouble)
+                .mapToInt(StreamQueue::size)
+                .sum();
+        return waiting > 0
+                && ledger.hasRoomFor(
+                        message, Math.min(messagesMax + waiting, 2 * PublishWindow.MAX), 2 * PublishLedger.BYTES_MAX);
+    }
+
     /** Whether the message would have to wait until a stream has answered the request for a session. */
     boolean wouldWaitForSession(StreamMessage message, long now) {
         PendingPublish first = plain.shared().first();
@@ -173,7 +191,7 @@ final class PublishQueue {
             if (!wasQuick) {
                 queue.waitAnew(now);
             } else if (queue.isSilent(now)) {
-                queue.silent(now);
+                answers.silent(queue, now);
             }
         }
     }
@@ -182,19 +200,20 @@ final class PublishQueue {
     void resume(long now) {
         plain.sort(now);
         for (StreamQueue queue : queues()) {
-            makeRoomIfFutile(queue, now);
+            giveUpIfFutile(queue, now);
             sendDue(queue, now);
         }
     }
 
-    /** Half of the room is kept for subjects that have a stream. */
-    private void makeRoomIfFutile(StreamQueue queue, long now) {
+    /** A subscriber may swallow the messages of a subject without a stream, which are then not refused. Half of the room is kept for the others. */
+    private void giveUpIfFutile(StreamQueue queue, long now) {
         PendingPublish first = queue.first();
-        if (first == null || !ledger.isHalfFull() || !patience.isFutile(first)) {
+        if (first == null || !queue.isInTrouble() || !patience.isFutile(first)) {
             return;
         }
         for (PendingPublish publish : queue.toList()) {
-            if (ledger.isHalfFull() && !publish.isUnderWay() && queue.isInTrouble()) {
+            boolean isDue = patience.hasRunOut(publish, now) || (ledger.isHalfFull() && !publish.isUnderWay());
+            if (isDue && patience.isFutile(publish)) {
                 ledger.giveUp(publish, PublishFailure.NO_RESPONDERS, now);
             }
         }

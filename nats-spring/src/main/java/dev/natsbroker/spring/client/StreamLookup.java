@@ -43,11 +43,15 @@ final class StreamLookup {
 
     private final Connection connection;
     private final String api;
+    /** A domain that the application has named exists, so if nobody responds, its link is down. */
+    private final boolean isOtherDomain;
+
     private volatile boolean isDenied;
 
     StreamLookup(Connection connection, JetStreamOptions options) {
         this.connection = connection;
         this.api = options.getPrefix() + "STREAM.NAMES";
+        this.isOtherDomain = !options.isDefaultPrefix();
     }
 
     /** The future does not fail, and completes on any thread. */
@@ -88,6 +92,6 @@ final class StreamLookup {
         }
         boolean hasNoResponders =
                 !(failure instanceof TimeoutException) && connection.getStatus() == Connection.Status.CONNECTED;
-        return isDenied || hasNoResponders ? Answer.UNDISCLOSED : Answer.UNKNOWN;
+        return isDenied || (hasNoResponders && !isOtherDomain) ? Answer.UNDISCLOSED : Answer.UNKNOWN;
     }
 }

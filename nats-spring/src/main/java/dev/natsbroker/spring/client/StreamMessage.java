@@ -30,13 +30,17 @@ public record StreamMessage(
     }
 
     /** Its key, as it is on the wire. */
-    @Nullable
-    String key() {
+    public @Nullable String key() {
         return headers == null ? null : headers.getFirst(MessageKeys.WIRE_HEADER);
     }
 
+    @Nullable
+    String id() {
+        return headers == null ? null : headers.getFirst(NatsJetStreamConstants.MSG_ID_HDR);
+    }
+
     boolean hasId() {
-        return headers != null && StringUtils.hasLength(headers.getFirst(NatsJetStreamConstants.MSG_ID_HDR));
+        return StringUtils.hasLength(id());
     }
 
     /** A new leader knows nothing of a batch in progress, so its messages are not sent again. */

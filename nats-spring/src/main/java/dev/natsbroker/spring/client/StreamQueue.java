@@ -42,6 +42,7 @@ final class StreamQueue {
     /** The first message that has not been sent since the queue last went back. */
     private @Nullable PendingPublish unsent;
 
+    private int size;
     private int underWay;
     private int window = Integer.MAX_VALUE;
     private long lastNumberSent;
@@ -71,6 +72,10 @@ final class StreamQueue {
         return first == null;
     }
 
+    int size() {
+        return size;
+    }
+
     /** A copy, in order. */
     List<PendingPublish> toList() {
         List<PendingPublish> all = new ArrayList<>();
@@ -95,6 +100,7 @@ final class StreamQueue {
 
     /** The message must not be under way. */
     void add(PendingPublish publish) {
+        size++;
         publish.queue(this);
         publish.previous = last;
         if (last == null) {
@@ -130,6 +136,7 @@ final class StreamQueue {
         publish.previous = null;
         publish.next = null;
         publish.queue(null);
+        size--;
         if (first == null) {
             state = State.FLOWING;
             window = Integer.MAX_VALUE;

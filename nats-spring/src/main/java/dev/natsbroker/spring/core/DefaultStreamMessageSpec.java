@@ -21,6 +21,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.springframework.messaging.Message;
 
 /** Builds a message and passes it to a sender. Not thread-safe. */
 final class DefaultStreamMessageSpec implements StreamMessageSpec {
@@ -59,6 +60,11 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     @Nullable
     Duration timeout() {
         return timeout;
+    }
+
+    /** Whether the payload is sent as it is. */
+    boolean hasBytes() {
+        return (payload instanceof Message<?> message ? message.getPayload() : payload) instanceof byte[];
     }
 
     OutboundMessage message() {

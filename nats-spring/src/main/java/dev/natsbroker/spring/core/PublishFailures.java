@@ -45,9 +45,7 @@ public final class PublishFailures {
             case ERROR -> JetStreamFailures.refused(what, (JetStreamApiException) Objects.requireNonNull(detail));
             case NO_RESPONDERS -> noStream(what, subject, producer);
             case NO_ANSWER ->
-                detail == null
-                        ? Requests.timedOut(subject, timeout, null)
-                        : new NatsTimeoutException(what + " may or may not have been stored: " + failure.why(), detail);
+                new NatsTimeoutException(what + " may or may not have been stored: " + failure.why(), detail);
             case NOT_A_STREAM ->
                 new JetStreamException(
                         what + " was answered, but not by a stream; another client is subscribed to the subject",

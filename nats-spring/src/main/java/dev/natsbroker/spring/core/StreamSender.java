@@ -16,6 +16,7 @@ import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -69,12 +70,14 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
     @Override
     public CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec spec) {
         OutboundMessage message = spec.message();
+        // The message may be sent again long after the call, when the application has reused its array.
+        byte[] body = spec.hasBytes() ? message.body().clone() : message.body();
         if (!observations.selectsMessage()) {
-            return publishAsync(streamMessage(spec, message.headers(), message.body(), asynchronous), Observation.NOOP);
+            return publishAsync(streamMessage(spec, message.headers(), body, asynchronous), Observation.NOOP);
         }
         Headers traced = new Headers(message.headers());
         Observation observation = observation(spec, traced).start();
-        return publishAsync(streamMessage(spec, traced, message.body(), asynchronous), observation);
+        return publishAsync(streamMessage(spec, traced, body, asynchronous), observation);
     }
 
     private CompletableFuture<PublishAck> publishAsync(StreamMessage message, Observation observation) {
@@ -85,7 +88,7 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
             observation.error(e).stop();
             return CompletableFuture.failedFuture(e);
         }
-        PublishFuture future = new PublishFuture();
+        CompletableFuture<PublishAck> future = message.key() == null ? new CompletableFuture<>() : new KeyedFuture<>();
         producer.publishAsync(message, continuations, outcome -> {
             if (outcome instanceof PublishOutcome.Stored stored) {
                 try {
@@ -98,11 +101,21 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
                 try {
                     observation.error(failure).stop();
                 } finally {
-                    future.fail(failure, outcome instanceof PublishFailure failed ? failed.chain() : null);
+                    fail(future, failure, outcome);
                 }
             }
         });
         return future;
+    }
+
+    /** Dependent actions see a {@link CompletionException}, as they do for the other futures of the templates. */
+    private static void fail(CompletableFuture<PublishAck> future, RuntimeException exception, PublishOutcome outcome) {
+        if (future instanceof KeyedFuture<PublishAck> keyed
+                && outcome instanceof PublishFailure failure
+                && failure.chain() != null) {
+            keyed.holdsUp(failure.chain());
+        }
+        future.completeExceptionally(new CompletionException(exception));
     }
 
     private static StreamMessage streamMessage(

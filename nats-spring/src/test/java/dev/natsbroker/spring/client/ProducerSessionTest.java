@@ -169,6 +169,33 @@ class ProducerSessionTest extends QueueFixture {
     }
 
     @Test
+    void shouldNotLetSuchASubjectHoldUpTheOthersWhenASubscriberSwallowsIt() {
+        publish("a.gone");
+        silence();
+        pause();
+        publish("a.2");
+        wire.clear();
+
+        while (hasLookups()) {
+            answerLookups(subject -> subject.equals("a.gone") ? Answer.NO_STREAM : Answer.of("a"));
+        }
+
+        assertSent(2);
+        assertFailed(1, Verdict.UNKNOWN, Cause.NO_ANSWER);
+    }
+
+    @Test
+    void shouldLeaveOtherStreamsTheirRoomWhileOneIsUnavailable() {
+        publish("a.1", "a.1");
+        noResponders(1, 2);
+
+        assertThat(queue.hasRoomFor(new StreamMessage("a.2", null, new byte[0], DELIVERY), 2, now))
+                .isFalse();
+        assertThat(queue.hasRoomFor(new StreamMessage("b.2", null, new byte[0], DELIVERY), 2, now))
+                .isTrue();
+    }
+
+    @Test
     void shouldFailAMessageThatTheUserMayNotPublishAndGoOn() {
         publish("a.secret", "a.2");
         refuse(409, GAP, 2);

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -199,6 +200,57 @@ class ProducerTest {
         assertThat(publishWithKey("ann", 1).join().getSeqno()).isEqualTo(3);
         assertThat(connections.publishCounts().failures()).isEqualTo(3);
         assertThat(log.lines()).anyMatch(line -> line.contains("Later messages with its key fail too"));
+    }
+
+    @Test
+    void shouldTakeOnlyAnActionThatIsToldOfFailuresForHavingSeenOne() {
+        // given
+        connect(new ManualScheduler());
+        CompletableFuture<Void> refused = publishWithKey("ann", 1_000).thenAccept(ack -> {});
+        await().until(refused::isDone);
+
+        // when
+        CompletableFuture<PublishAck> unseen = publishWithKey("ann", 1);
+        await().until(unseen::isDone);
+        assertThat(refused.exceptionally(failure -> null)).isDone();
+
+        // then
+        assertThat(publishWithKey("ann", 1).join().getSeqno()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldLogTheFailuresThatItHasWithheld() {
+        ManualScheduler clock = new ManualScheduler();
+        connect(clock);
+        for (String key : List.of("ann", "bob", "eve")) {
+            assertThatThrownBy(publishWithKey(key, 1_000)::join).hasMessageContaining("10054");
+        }
+
+        clock.advance(ThrottledWarning.INTERVAL);
+
+        assertThat(log.lines())
+                .filteredOn(line -> line.contains("has failed"))
+                .hasSize(2)
+                .last()
+                .asString()
+                .contains("2 like it");
+    }
+
+    @Test
+    void shouldStoreWhatAnArrayHeldAtTheCall() throws Exception {
+        connect(NatsScheduler.system());
+        nats.stop();
+        byte[] reused = {1};
+
+        CompletableFuture<PublishAck> sent = template.publishAsync(stream + ".a", reused);
+        reused[0] = 2;
+        nats.restart();
+
+        assertThat(nats.client()
+                        .jetStreamManagement()
+                        .getMessage(stream, sent.join().getSeqno())
+                        .getData())
+                .containsExactly(1);
     }
 
     @Test

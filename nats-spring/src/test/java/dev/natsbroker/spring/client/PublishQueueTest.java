@@ -265,13 +265,41 @@ class PublishQueueTest extends QueueFixture {
     }
 
     @Test
+    void shouldAskWhetherItsOwnEarlierAttemptIsWhyARepeatHasTheWrongSequence() {
+        publish("a.1", "a.2");
+        queue.reconnected(true, now);
+
+        refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
+        answer(lastSent.get(1), ack("a", 7, ",\"duplicate\":true"));
+        refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 2);
+        refuse(400, 10070, 2);
+
+        assertThat(succeeded).containsOnlyKeys(1);
+        assertThat(failed.get(2).errorCode()).isEqualTo(ErrorCodes.WRONG_LAST_SEQUENCE);
+    }
+
+    @Test
     void shouldStayInDoubtWhenARepeatIsRefused() {
         publish("a.1");
         queue.reconnected(true, now);
 
-        refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
+        refuse(400, 10109, 1);
 
         assertFailed(1, Verdict.UNKNOWN, Cause.NO_ANSWER);
+    }
+
+    @Test
+    void shouldNotWaitOutTheDeliveryTimeoutForASubjectThatOnlyASubscriberHas() {
+        timeouts = DELIVERY;
+        publish("x.1", "x.1");
+        silence();
+        queue.advance(now);
+        answerLookups();
+
+        pass(DELIVERY.withoutStream());
+
+        assertFailed(1, Verdict.UNKNOWN, Cause.NO_ANSWER);
+        assertFailed(2, Verdict.REFUSED_FOR_NOW, Cause.NO_RESPONDERS);
     }
 
     @Test

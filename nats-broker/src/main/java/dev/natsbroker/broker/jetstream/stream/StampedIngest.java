@@ -145,14 +145,19 @@ final class StampedIngest {
         long sequence = table.sequenceOf(producer, stamp.number());
         if (sequence > 0) {
             String total = checks.counterTotalAt(sequence);
-            answer(sequence, total == null ? "" : StreamCommit.counterFields(total), key, message);
+            // An application that gives ids itself is told of a repeat, as by any other server.
+            boolean hasOwnId = message.headers().hasValue(PublishHeader.MSG_ID) && !stamp.hasFallbackId();
+            String fields = total == null ? "" : StreamCommit.counterFields(total);
+            answer(sequence, hasOwnId ? fields + StreamCommit.DUPLICATE_FIELD : fields, key, message);
             return;
         }
         long original = originalOf(message);
         if (original > 0) {
             answer(original, StreamCommit.DUPLICATE_FIELD, key, message);
-        } else {
-            commit.refused(producer.remembers(stamp.number()) ? PASSED : FORGOTTEN, message);
+        } else if (!producer.remembers(stamp.number())) {
+            commit.refused(FORGOTTEN, message);
+        } else { // usually its refusal was lost, and the reason still holds
+            commit.refused(checks.check(message) == PublishChecks.Verdict.REJECT ? checks.error() : PASSED, message);
         }
     }
 

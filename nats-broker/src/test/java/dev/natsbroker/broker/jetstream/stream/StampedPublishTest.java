@@ -138,6 +138,14 @@ class StampedPublishTest {
     }
 
     @Test
+    void shouldTellARepeatWhyItsMessageWasRefused() {
+        open();
+        send(2, 0, 0, "Nats-Expected-Last-Sequence: 7");
+
+        assertThat(send(2, 0, REPEAT, "Nats-Expected-Last-Sequence: 7")).contains("10071");
+    }
+
+    @Test
     void shouldUseUpTheNumberOfARefusedMessage() {
         open();
 
@@ -161,14 +169,14 @@ class StampedPublishTest {
     }
 
     @Test
-    void shouldReportADuplicateOnlyIfTheIdWasAnotherMessages() {
+    void shouldReportADuplicateForEveryRepeatOfAnId() {
         String duplicate = "{\"stream\":\"S\",\"seq\":2,\"duplicate\": true,\"ordered\":true}";
         open();
         send(2, 0, 0, "Nats-Msg-Id: one");
 
         assertThat(send(3, 1, STRICT, "Nats-Msg-Id: one")).isEqualTo(duplicate);
         assertThat(send(4, 2, 0)).isEqualTo(ordered(3));
-        assertThat(send(2, 0, REPEAT, "Nats-Msg-Id: one")).isEqualTo(ordered(2));
+        assertThat(send(2, 0, REPEAT, "Nats-Msg-Id: one")).isEqualTo(duplicate);
         assertThat(send(3, 1, REPEAT, "Nats-Msg-Id: one")).isEqualTo(duplicate);
     }
 

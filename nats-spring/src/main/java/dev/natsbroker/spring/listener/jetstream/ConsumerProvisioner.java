@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamNotFoundException;
 import dev.natsbroker.spring.topology.ConsumerProvisioning;
@@ -92,6 +93,22 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
         }
         DeadLetterProvisioner letters = deadLetters;
         return letters == null ? info : ask(describe(settings), jetStream -> letters.align(jetStream, info));
+    }
+
+    /** Whether the consumer keeps the order that the listener asks for, if any. */
+    boolean keepsOrder(ConsumerInfo info) {
+        KeyOrder order = KeyOrder.of(settings);
+        try {
+            if (order != null) {
+                order.requireInForce(info);
+            }
+            if (byKey != null) {
+                byKey.requireOrder(info.getConsumerConfiguration());
+            }
+            return true;
+        } catch (NatsException e) {
+            return false;
+        }
     }
 
     /** The existing consumer; null if it or its stream is missing. */

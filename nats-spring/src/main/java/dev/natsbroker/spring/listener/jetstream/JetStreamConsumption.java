@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
 import io.nats.client.Connection;
@@ -57,6 +58,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private final @Nullable DeadLetterPublisher deadLetters;
     private final ServerDeadLetters serverDeadLetters;
     private final Recovery recovery;
+    private final @Nullable OrderWatch orderWatch;
     private final ReentrantLock lock = new ReentrantLock();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable MessageSource source;
@@ -88,6 +90,12 @@ final class JetStreamConsumption implements Recovery.Target {
         this.deadLetters = publisher;
         this.serverDeadLetters = new ServerDeadLetters(provisioner);
         this.recovery = new Recovery(parts, connection, this);
+        this.orderWatch = consumer.orderByKey() || consumer.orderByToken() != null
+                ? new OrderWatch(
+                        provisioner,
+                        Producers.schedulerOf(connection),
+                        () -> recovery.begin("it no longer keeps the order"))
+                : null;
         this.failures = new Failures(
                 settings,
                 publisher,
@@ -376,6 +384,9 @@ final class JetStreamConsumption implements Recovery.Target {
             MessageSource open = source;
             if (open != null) {
                 open.tick(now);
+                if (orderWatch != null) {
+                    orderWatch.tick();
+                }
             }
         } catch (RuntimeException e) {
             // an uncaught exception would stop the ticks
@@ -404,7 +415,9 @@ final class JetStreamConsumption implements Recovery.Target {
             return false;
         }
         ConsumerInfo info = provisioner.find();
-        return info != null && Objects.equals(info.getConsumerConfiguration().getDeliverSubject(), deliverSubject);
+        return info != null
+                && provisioner.keepsOrder(info)
+                && Objects.equals(info.getConsumerConfiguration().getDeliverSubject(), deliverSubject);
     }
 
     boolean isConsuming() {

@@ -83,7 +83,7 @@ final class MessageKeyOrder {
         return info;
     }
 
-    private void requireOrder(ConsumerConfiguration configuration) {
+    void requireOrder(ConsumerConfiguration configuration) {
         if (configuration.getMaxAckPending() != 1 || configuration.getAckPolicy() == AckPolicy.None) {
             throw new JetStreamException(
                     "The " + consumer.describe() + " does not order its messages by key: max_ack_pending is "

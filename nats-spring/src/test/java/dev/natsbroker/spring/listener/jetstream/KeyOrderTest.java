@@ -1,12 +1,21 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.ManualScheduler;
+import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.PublishCounts;
+import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.topology.Provision;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +29,9 @@ class KeyOrderTest {
 
     @RegisterExtension
     final JetStreamFixture fixture = new JetStreamFixture(nats);
+
+    @RegisterExtension
+    final LogCapture log = new LogCapture();
 
     private ConsumerSettings.Builder consumer() {
         return fixture.consumerSettings().filterSubjects(fixture.subject("*"));
@@ -75,6 +87,29 @@ class KeyOrderTest {
         assertThat(update(consumer().orderByKey(true).maxAckPending(70)).getMetadata())
                 .containsEntry(PARALLEL_KEYS, "70");
         assertThat(update(consumer().orderByToken(2)).getMaxAckPending()).isEqualTo(70);
+    }
+
+    @Test
+    @Tag("full")
+    void shouldStopWhenItsConsumerLosesTheOrder() throws Exception {
+        // given
+        ManualScheduler clock = new ManualScheduler();
+        NatsConnectionFactory connections = nats.connectionFactory();
+        Producers.start(
+                connections.getConnection(),
+                new Producer.Settings(JetStreamOptions.defaultOptions(), clock, new PublishCounts("test"), false));
+        fixture.createStream();
+        JetStreamListenerContainer listener =
+                fixture.container(connections, consumer().orderByKey(true), fixture.settings(), (message, ack) -> {});
+        listener.start();
+
+        // when
+        update(consumer().maxAckPending(10));
+        clock.advance(OrderWatch.INTERVAL);
+
+        // then
+        await().until(() ->
+                log.lines().stream().anyMatch(line -> line.contains("cannot consume") && line.contains("orderBy")));
     }
 
     @Test

@@ -1,0 +1,71 @@
+package dev.natsbroker.spring.client;
+
+import dev.natsbroker.spring.NatsScheduler;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A warning that may be due for every message. The first is logged at once, and of those that follow the last one every few seconds. Thread-safe. */
+final class ThrottledWarning {
+    static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private static final Logger log = LoggerFactory.getLogger(Producer.class);
+
+    private final ReentrantLock lock = new ReentrantLock();
+
+    // guarded by lock
+    private boolean isThrottled;
+    private long withheld;
+    private @Nullable Supplier<String> last;
+
+    void warn(Supplier<String> text, NatsScheduler scheduler) {
+        lock.lock();
+        try {
+            if (isThrottled) {
+                withheld++;
+                last = text;
+            } else {
+                log.warn(text.get());
+                throttle(scheduler);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void throttle(NatsScheduler scheduler) {
+        scheduler.schedule(() -> endInterval(scheduler), INTERVAL);
+        isThrottled = true;
+    }
+
+    private void endInterval(NatsScheduler scheduler) {
+        lock.lock();
+        try {
+            isThrottled = false;
+            if (flush()) {
+                throttle(scheduler);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Logs what has been withheld; returns whether there was any. */
+    boolean flush() {
+        lock.lock();
+        try {
+            Supplier<String> text = last;
+            if (text != null) {
+                log.warn("{} ({} like it since the last warning)", text.get(), withheld);
+            }
+            last = null;
+            withheld = 0;
+            return text != null;
+        } finally {
+            lock.unlock();
+        }
+    }
+}
