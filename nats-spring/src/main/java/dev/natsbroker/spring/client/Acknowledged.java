@@ -25,7 +25,8 @@ record Acknowledged(long number, PublishAck ack) {
         if (!isValid(runs) || runs.get(0) != stamp.numberInRuns() || runs.get(1) != ack.getSeqno()) {
             return alone;
         }
-        List<Acknowledged> all = new ArrayList<>(alone);
+        List<Acknowledged> all = new ArrayList<>((int) Math.min(MESSAGES_MAX, runs.get(2) * runs.size() / FIELDS));
+        all.addAll(alone);
         long proof = stamp.tag();
         for (int run = 0; run < runs.size(); run += FIELDS) {
             long first = runs.get(run) & Stamp.MASK;

@@ -47,6 +47,9 @@ final class Answers {
         if (!stamp.isSignedBy(session == null ? ownKey : session.key())) {
             return changed;
         }
+        if (session != null) {
+            changed.add(session.queue());
+        }
         if (reply.outcome() instanceof PublishOutcome.Stored stored) {
             for (Acknowledged each : Acknowledged.by(stamp, stored.ack(), reply, number -> tagOf(session, number))) {
                 PendingPublish publish = find(stamp, session, each.number());
@@ -86,8 +89,8 @@ final class Answers {
         StreamQueue queue = Objects.requireNonNull(publish.queue());
         ProducerSession session = queue.session();
         Stamp stamp = publish.stamp();
-        changed.add(queue);
         if (session == null || !reply.isOrdered()) {
+            changed.add(queue);
             plain.stored(publish, ack);
         }
         if (session != null && !reply.isOrdered()) {

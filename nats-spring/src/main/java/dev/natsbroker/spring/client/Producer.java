@@ -143,7 +143,10 @@ public final class Producer {
      */
     public void publishAsync(StreamMessage message, Executor continuations, Consumer<PublishOutcome> then) {
         PublishCall call = new PublishCall(message, scheduler.nanoTime(), continuations, then);
-        update(call.calledAt(), called -> {
+        lock.lock(); // as in update, without a lambda for each message
+        try {
+            long called = call.calledAt();
+            followLink(called);
             boolean mustWait = !hasRoomFor(message, called) || queue.wouldWaitForSession(message, called);
             PublishFailure failure = mustWait ? awaitTurn(call) : null;
             long now = mustWait ? scheduler.nanoTime() : called;
@@ -155,7 +158,10 @@ public final class Producer {
             } else {
                 ledger.end(publish, failure, now);
             }
-        });
+            flushOrLinger(now);
+        } finally {
+            unlockAndComplete();
+        }
     }
 
     /**
@@ -333,9 +339,11 @@ public final class Producer {
     /** Tells the callers whose publishes have ended. */
     private void unlockAndComplete() {
         List<Completions.Group> due = completions.take();
-        if (!due.isEmpty()) {
-            changed.signalAll();
+        if (due.isEmpty()) {
+            lock.unlock();
+            return;
         }
+        changed.signalAll();
         lock.unlock();
         due.forEach(Completions.Group::start);
     }
@@ -357,7 +365,9 @@ public final class Producer {
                 isLingering = true;
             }
             unsent = sender.takeUnsent();
-            unsent.forEach(each -> queue.notSent(each.publish(), each.failure(), now));
+            for (int i = 0; i < unsent.size(); i++) {
+                queue.notSent(unsent.get(i).publish(), unsent.get(i).failure(), now);
+            }
         } while (!unsent.isEmpty());
     }
 

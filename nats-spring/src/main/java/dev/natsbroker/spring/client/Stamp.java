@@ -36,7 +36,9 @@ record Stamp(long name, long number, int behind, int flags, int attempt, long ta
     private static final String SEQ = "$SEQ";
     private static final int SEQ_LENGTH = 33;
     private static final int DIGIT_BITS = 6;
+    private static final int DIGIT_MASK = 63;
     private static final String DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+    private static final byte[] DIGIT_BYTES = Ascii.bytes(DIGITS);
     /** In the first form, the attempt stands above the bits of the number. */
     private static final int ATTEMPT_SHIFT = 48;
     /** A server takes tags of 31 bits in the first form. */
@@ -76,19 +78,23 @@ record Stamp(long name, long number, int behind, int flags, int attempt, long ta
             return Ascii.putDecimal(bytes, at + 1, tag);
         }
         int at = Ascii.put(bytes, from, SEQ);
-        at = put(bytes, at, name, 8);
-        at = put(bytes, at, number, 8);
-        at = put(bytes, at, behind, 3);
-        at = put(bytes, at, flags, 1);
-        at = put(bytes, at, attempt, 1);
-        return put(bytes, at, tag, 8);
+        at = putEight(bytes, at, name);
+        at = putEight(bytes, at, number);
+        at = putFour(bytes, at, behind << DIGIT_BITS | flags);
+        bytes[at] = DIGIT_BYTES[attempt];
+        return putEight(bytes, at + 1, tag);
     }
 
-    private static int put(byte[] bytes, int at, long value, int digits) {
-        for (int i = 0; i < digits; i++) {
-            bytes[at + i] = (byte) DIGITS.charAt((int) (value >>> (DIGIT_BITS * (digits - 1 - i))) & 63);
-        }
-        return at + digits;
+    private static int putEight(byte[] bytes, int at, long value) {
+        return putFour(bytes, putFour(bytes, at, (int) (value >>> 4 * DIGIT_BITS)), (int) value);
+    }
+
+    private static int putFour(byte[] bytes, int at, int value) {
+        bytes[at] = DIGIT_BYTES[value >>> 3 * DIGIT_BITS & DIGIT_MASK];
+        bytes[at + 1] = DIGIT_BYTES[value >>> 2 * DIGIT_BITS & DIGIT_MASK];
+        bytes[at + 2] = DIGIT_BYTES[value >>> DIGIT_BITS & DIGIT_MASK];
+        bytes[at + 3] = DIGIT_BYTES[value & DIGIT_MASK];
+        return at + 4;
     }
 
     /** The token. */

@@ -53,9 +53,9 @@ public final class Stamp {
             return false;
         }
         number = numberOf(reply, offset + length);
-        details = parse(reply, at + DETAILS_AT, at + TAG_AT);
+        details = fourDigits(reply, at + DETAILS_AT) << DIGIT_BITS | digit(reply[at + TAG_AT - 1]);
         tag = tagOf(reply, offset + length);
-        return (parse(reply, at + NAME_AT, at + NUMBER_AT) | number | details | tag) >= 0
+        return (eightDigits(reply, at + NAME_AT) | number | details | tag) >= 0
                 && behind() < Math.min(number, BEHIND_LIMIT)
                 && (!isOpen() || number == 1);
     }
@@ -66,21 +66,28 @@ public final class Stamp {
 
     /** The number in the stamp that ends at {@code end}. */
     public static long numberOf(byte[] reply, int end) {
-        return parse(reply, end - LENGTH + NUMBER_AT, end - LENGTH + DETAILS_AT);
+        return eightDigits(reply, end - LENGTH + NUMBER_AT);
     }
 
     /** The tag in the stamp that ends at {@code end}. */
     public static long tagOf(byte[] reply, int end) {
-        return parse(reply, end - LENGTH + TAG_AT, end);
+        return eightDigits(reply, end - LENGTH + TAG_AT);
     }
 
-    /** Negative if a character is no digit, whose -1 sets the sign for good. */
-    private static long parse(byte[] text, int from, int to) {
-        long value = 0;
-        for (int i = from; i < to; i++) {
-            value = value << DIGIT_BITS | DIGITS[text[i] & 0xFF];
-        }
-        return value;
+    /** Negative if a character is no digit, whose -1 sets the sign for good. Without a loop, the digits are looked up side by side. */
+    private static long eightDigits(byte[] text, int at) {
+        return (long) fourDigits(text, at) << 4 * DIGIT_BITS | fourDigits(text, at + 4);
+    }
+
+    private static int fourDigits(byte[] text, int at) {
+        return digit(text[at]) << 3 * DIGIT_BITS
+                | digit(text[at + 1]) << 2 * DIGIT_BITS
+                | digit(text[at + 2]) << DIGIT_BITS
+                | digit(text[at + 3]);
+    }
+
+    private static int digit(byte character) {
+        return DIGITS[character & 0xFF];
     }
 
     /** Counts the producer's messages, from 1. */
