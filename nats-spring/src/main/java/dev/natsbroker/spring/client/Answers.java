@@ -158,10 +158,13 @@ final class Answers {
             }
         } else if (publish.isProbe()
                 && (!failure.isOutage() || failure.errorCode() == ErrorCodes.DUPLICATE_IN_PROCESS)) {
-            // The doubt remains, since the stream may have forgotten the id. Only an earlier probe can be "in process".
+            // Only an earlier probe can be "in process". An overtaken message stays in doubt, since the stream may have
+            // forgotten its id.
             queue.answered();
             PublishFailure refusal = publish.refusal();
-            boolean wasRefused = refusal != null && refusal.isUnmetExpectation();
+            boolean wasRefused = refusal != null
+                    && refusal.isUnmetExpectation()
+                    && failure.errorCode() == ErrorCodes.WRONG_LAST_MESSAGE_ID;
             ledger.end(
                     publish,
                     wasRefused

@@ -19,6 +19,7 @@ public final class ErrorCodes {
     public static final int STREAM_NAME_IN_USE = 10058;
     public static final int STREAM_NOT_FOUND = 10059;
     public static final int SUBJECTS_OVERLAP = 10065;
+    public static final int WRONG_LAST_MESSAGE_ID = 10070;
     public static final int WRONG_LAST_SEQUENCE = 10071;
     public static final int REPLICAS_NOT_SUPPORTED = 10074;
     public static final int NOT_ENABLED = 10076;
@@ -51,8 +52,7 @@ public final class ErrorCodes {
                 || (status == UNAVAILABLE && !isNotEnabled(code))
                 || code == ACCOUNT_RESOURCES_EXCEEDED
                 || code == WRONG_LAST_SEQUENCE_FOR_NOW
-                || code == PRODUCER_OVERTAKEN
-                || code == PRODUCER_FORGOTTEN;
+                || code == PRODUCER_OVERTAKEN;
     }
 
     /** The temporary errors that pass without anybody's help, and that a {@link Producer} therefore waits out. A full stream is not among them. */

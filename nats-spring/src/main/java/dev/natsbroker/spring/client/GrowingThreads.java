@@ -90,7 +90,7 @@ public final class GrowingThreads implements Executor {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            log.error("A reply callback failed", e);
+            log.error("A callback failed", e);
         }
     }
 
@@ -111,7 +111,7 @@ public final class GrowingThreads implements Executor {
             int present = workers.get();
             int wanted = Math.min(most, present + Math.max(1, Math.min(present, waiting.size())));
             while (addWorker(wanted)) {
-                log.trace("One more thread for replies");
+                log.trace("One more thread for callbacks");
             }
         }
         watch();

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,14 +59,14 @@ final class PlainQueues {
     /** The shared queue comes last, since it waits for the sorted ones. */
     List<StreamQueue> all() {
         List<StreamQueue> all = new ArrayList<>(single);
-        all.addAll(sorted.values());
+        all.addAll(new LinkedHashSet<>(sorted.values()));
         all.add(shared);
         return all;
     }
 
     /** The pending messages that need an order, those of each stream in that order. */
     List<PendingPublish> ordered() {
-        return Stream.concat(sorted.values().stream(), Stream.of(shared))
+        return Stream.concat(sorted.values().stream().distinct(), Stream.of(shared))
                 .flatMap(queue -> queue.toList().stream())
                 .toList();
     }
@@ -96,7 +97,7 @@ final class PlainQueues {
             destinations.remove(destination.subject());
         }
         if (queue.isEmpty()) {
-            sorted.values().remove(queue);
+            sorted.values().removeIf(queue::equals);
         }
     }
 
@@ -110,11 +111,21 @@ final class PlainQueues {
         return !shared.isEmpty() && (shared.isInTrouble() || !sorted.isEmpty());
     }
 
-    /** Whether the subject's messages wait for an unavailable stream, as far as that is known without a lookup. */
+    /** Whether the subject's messages may wait for an unavailable stream. Without a lookup, only its first token tells. */
     boolean mayBeInTrouble(String subject) {
+        if (shared.isInTrouble()) {
+            return true;
+        }
         Destination destination = destinations.get(subject);
-        StreamQueue queue = destination == null || !destination.isResolved() ? null : sorted.get(destination.group());
-        return shared.isInTrouble() || (queue != null && queue.isInTrouble());
+        if (destination != null && destination.isResolved()) {
+            StreamQueue queue = sorted.get(destination.group());
+            return queue != null && queue.isInTrouble();
+        }
+        String token = Sessions.firstToken(subject);
+        return sorted.values().stream()
+                .filter(StreamQueue::isInTrouble)
+                .anyMatch(
+                        queue -> Objects.requireNonNull(queue.first()).subject().startsWith(token));
     }
 
     /** Moves the leading messages whose streams are known out of the shared queue, and returns the queues that have got some. */
@@ -127,6 +138,13 @@ final class PlainQueues {
                 next != null && destinationOf(next).isResolved();
                 next = shared.first()) {
             StreamQueue queue = sortedQueueOf(next);
+            if (queue == null) {
+                break;
+            }
+            KeyChain chain = next.chain();
+            if (chain != null) {
+                lastSortedOfKey.put(chain, next);
+            }
             if (queue.isEmpty() && next.attempts() > 0) {
                 queue.stallLike(shared);
             }
@@ -137,16 +155,20 @@ final class PlainQueues {
         return changed;
     }
 
-    /** A message follows the one before it of its key, unless they are known to be for different streams. */
-    private StreamQueue sortedQueueOf(PendingPublish publish) {
+    /**
+     * A message follows the one before it of its key, unless they are known to be for different streams, and its group then shares that queue.
+     * Returns null if the group has another, so that the message has to wait until one of the two has been sent.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    private @Nullable StreamQueue sortedQueueOf(PendingPublish publish) {
         Destination.Group group = destinationOf(publish).group();
-        KeyChain chain = publish.chain();
-        PendingPublish before = chain == null ? null : lastSortedOfKey.put(chain, publish);
-        if (before != null
-                && !(group.isStream() && destinationOf(before).group().isStream())) {
-            return Objects.requireNonNull(before.queue());
-        }
-        return sorted.computeIfAbsent(group, any -> new StreamQueue(null));
+        PendingPublish before = lastSortedOfKey.get(publish.chain());
+        StreamQueue ofKey = before == null
+                        || (group.isStream() && destinationOf(before).group().isStream())
+                ? null
+                : before.queue();
+        StreamQueue queue = sorted.computeIfAbsent(group, any -> ofKey == null ? new StreamQueue(null) : ofKey);
+        return ofKey == null || ofKey == queue ? queue : null;
     }
 
     /** Takes time in proportion to the size of the shared queue. */
@@ -165,9 +187,14 @@ final class PlainQueues {
 
     /** A lookup cannot find a stream of another account or domain. It is believed if it finds the one that has acknowledged such a subject. */
     private void found(Destination destination, StreamLookup.Answer answer) {
-        String acknowledged = sessions.acknowledgedLike(destination.subject());
-        if (answer.knowledge() != StreamLookup.Knowledge.NO_STREAM || acknowledged == null) {
+        if (answer.knowledge() != StreamLookup.Knowledge.NO_STREAM
+                || !sessions.mayHaveBeenAcknowledged(destination.subject())) {
             resolved(destination, answer);
+            return;
+        }
+        String acknowledged = sessions.acknowledgedLike(destination.subject());
+        if (acknowledged == null) {
+            resolved(destination, StreamLookup.Answer.UNDISCLOSED);
             return;
         }
         port.lookUp(

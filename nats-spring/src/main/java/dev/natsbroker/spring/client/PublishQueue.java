@@ -140,7 +140,10 @@ final class PublishQueue {
     void denied(String subject, long now) {
         for (PendingPublish publish : ledger.toList()) {
             if (publish.attempts() > 0 && publish.subject().equals(subject)) {
-                ledger.end(publish, PublishFailure.DENIED, now);
+                ledger.end(
+                        publish,
+                        publish.wasSentInDoubt() ? publish.failure(PublishFailure.DENIED) : PublishFailure.DENIED,
+                        now);
             }
         }
     }

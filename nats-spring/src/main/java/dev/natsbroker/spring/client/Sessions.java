@@ -177,7 +177,7 @@ final class Sessions {
         return filter.charAt(at) == wildcard && (at + 1 == filter.length() || filter.charAt(at + 1) == '.');
     }
 
-    private static String firstToken(String subject) {
+    static String firstToken(String subject) {
         return subject.substring(0, afterToken(subject, 0));
     }
 

@@ -18,7 +18,7 @@ import org.springframework.util.backoff.BackOffExecution;
  * <pre>
  *   FLOWING ── refusal, silence or a new connection ──► STALLED
  *      ▲                                                   │
- *      └── the pause is over, and what was under way has been answered
+ *      └── the pause is over, and no more answers are awaited
  * </pre>
  */
 final class StreamQueue {

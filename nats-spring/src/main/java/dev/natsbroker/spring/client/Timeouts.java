@@ -6,7 +6,7 @@ import java.time.Duration;
  * How long a publish may take.
  *
  * @param total from the call to the outcome
- * @param withoutStream how long a cluster is asked again for a subject that is not known to have a stream
+ * @param withoutStream the limit for a subject that is not known to have a stream
  * @param outlastsOutage whether a stream that is known to exist is waited for, and whether the call waits for room while there is no connection
  */
 public record Timeouts(Duration total, Duration withoutStream, boolean outlastsOutage) {

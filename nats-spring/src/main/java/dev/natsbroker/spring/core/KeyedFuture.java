@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class KeyedFuture<T> extends CompletableFuture<T> {
     }
 
     private final Attention attention;
+    private final AtomicInteger stages = new AtomicInteger();
 
     KeyedFuture() {
         this(new Attention());
@@ -42,6 +44,11 @@ final class KeyedFuture<T> extends CompletableFuture<T> {
 
     /** Called before the future fails, so that an action can publish the message again. */
     void holdsUp(KeyChain chain) {
+        // Dependents that are no stages of this future, as from allOf or thenCompose, pass the failure on to other
+        // futures.
+        if (getNumberOfDependents() > stages.get()) {
+            watch();
+        }
         attention.broken = chain;
         attention.update();
     }
@@ -53,6 +60,7 @@ final class KeyedFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
+        stages.incrementAndGet();
         return new KeyedFuture<>(attention);
     }
 
@@ -72,6 +80,14 @@ final class KeyedFuture<T> extends CompletableFuture<T> {
     public T join() {
         watch();
         return super.join();
+    }
+
+    @Override
+    public T getNow(T valueIfAbsent) {
+        if (isDone()) {
+            watch();
+        }
+        return super.getNow(valueIfAbsent);
     }
 
     @Override

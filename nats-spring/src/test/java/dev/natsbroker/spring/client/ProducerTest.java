@@ -219,6 +219,18 @@ class ProducerTest {
     }
 
     @Test
+    void shouldTakeAFailureThatEndsAllOfForSeen() throws Exception {
+        connect(NatsScheduler.system());
+        nats.stop();
+        CompletableFuture<Void> all = CompletableFuture.allOf(publishWithKey("ann", 1_000));
+        nats.restart();
+
+        assertThatThrownBy(all::join).hasMessageContaining("10054");
+
+        assertThat(publishWithKey("ann", 1).join().getSeqno()).isEqualTo(1);
+    }
+
+    @Test
     void shouldLogTheFailuresThatItHasWithheld() {
         ManualScheduler clock = new ManualScheduler();
         connect(clock);

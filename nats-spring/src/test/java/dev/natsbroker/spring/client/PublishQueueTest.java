@@ -67,7 +67,7 @@ class PublishQueueTest extends QueueFixture {
         answerLookups();
         pause();
         answer(wire.element(), ack("a", 1, ",\"duplicate\":true"));
-        refuse(400, 10070, 2);
+        refuse(400, ErrorCodes.WRONG_LAST_MESSAGE_ID, 2);
 
         assertThat(wire).hasSize(2).allMatch(Sent::isProbe);
         assertThat(succeeded).containsOnlyKeys(1, 3);
@@ -115,9 +115,22 @@ class PublishQueueTest extends QueueFixture {
 
         pause();
         store(1);
-        publish("a.1");
+        publish("a.1", "a.2");
 
         assertSent(1, 2, 3);
+    }
+
+    @Test
+    void shouldGiveNewSubjectsOfAnUnavailableStreamNoMoreRoom() {
+        publish("a.1", "a.2");
+        noResponders(1, 2);
+        queue.advance(now);
+        answerLookups();
+
+        assertThat(queue.hasRoomFor(new StreamMessage("a.3", null, new byte[0], DELIVERY), 2, now))
+                .isFalse();
+        assertThat(queue.hasRoomFor(new StreamMessage("b.3", null, new byte[0], DELIVERY), 2, now))
+                .isTrue();
     }
 
     @Test
@@ -272,7 +285,7 @@ class PublishQueueTest extends QueueFixture {
         refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
         answer(lastSent.get(1), ack("a", 7, ",\"duplicate\":true"));
         refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 2);
-        refuse(400, 10070, 2);
+        refuse(400, ErrorCodes.WRONG_LAST_MESSAGE_ID, 2);
 
         assertThat(succeeded).containsOnlyKeys(1);
         assertThat(failed.get(2).errorCode()).isEqualTo(ErrorCodes.WRONG_LAST_SEQUENCE);
