@@ -4,6 +4,7 @@ import dev.natsbroker.spring.client.PublishFailure.Cause;
 import dev.natsbroker.spring.client.PublishFailure.Verdict;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.PublishAck;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -92,6 +93,9 @@ final class Answers {
         if (session == null || !reply.isOrdered()) {
             changed.add(queue);
             plain.stored(publish, ack);
+        }
+        if (session == null && !reply.isOrdered() && !ack.isDuplicate() && publish.wasSentInDoubt()) {
+            port.storedRepeat(ack, Duration.ofNanos(now - publish.call().calledAt()));
         }
         if (session != null && !reply.isOrdered()) {
             lost(session, publish, ack, now);

@@ -8,6 +8,7 @@ import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
+import io.nats.client.api.PublishAck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -64,6 +65,7 @@ public final class Producer {
     private final boolean hasOtherDomain;
     private final Completions completions;
     private final StreamLookup lookup;
+    private final DuplicateWindows duplicateWindows;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -88,6 +90,7 @@ public final class Producer {
         this.hasOtherDomain = !settings.options().isDefaultPrefix();
         this.completions = new Completions(scheduler);
         this.lookup = new StreamLookup(connection, settings.options());
+        this.duplicateWindows = new DuplicateWindows(connection, settings.options(), scheduler);
         this.window = new PublishWindow(scheduler.nanoTime());
         this.sender = new PackingSender(connection, settings.isFiltered());
         this.advancedAt = scheduler.nanoTime();
@@ -430,6 +433,11 @@ public final class Producer {
                     update(then);
                 }
             });
+        }
+
+        @Override
+        public void storedRepeat(PublishAck ack, Duration age) {
+            duplicateWindows.check(ack, age);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.client.PublishFailure.Cause;
 import dev.natsbroker.spring.client.PublishFailure.Verdict;
+import io.nats.client.api.PublishAck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ final class PublishQueue {
 
         /** Calls {@code then} under the lock, with the time, when the server has read all that was sent, or has failed to. */
         void roundTrip(LongConsumer then);
+
+        /** A stream that knows a message only by its id has stored a repeat of it, {@code age} after the call. */
+        void storedRepeat(PublishAck ack, Duration age);
 
         void ended(PendingPublish publish, PublishOutcome outcome);
     }

@@ -14,12 +14,15 @@ import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.nats.client.Connection;
+import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -263,6 +266,33 @@ class ProducerTest {
                         .getMessage(stream, sent.join().getSeqno())
                         .getData())
                 .containsExactly(1);
+    }
+
+    /** A subscriber passes the messages on, as a service import would, and the connection is cut before it does so for the first. */
+    @Test
+    void shouldWarnOfARepeatThatIsLaterThanItsStreamRemembersIds() throws Exception {
+        // given
+        ManualScheduler clock = new ManualScheduler();
+        connect(clock);
+        Connection relay = nats.client();
+        Subscription in = relay.subscribe("relayed");
+        relay.flush(LIMIT);
+        template.setDeliveryTimeout(Duration.ofHours(1));
+        CompletableFuture<PublishAck> sent = template.publishAsync("relayed", "x");
+        in.nextMessage(LIMIT);
+
+        // when
+        nats.cut(connections.getConnection());
+        await().until(() -> connections.getConnection().getStatistics().getReconnects() > 0);
+        clock.advance(Duration.ofMinutes(3));
+        Message repeat = in.nextMessage(LIMIT);
+        PublishAck ack = relay.jetStream().publish(stream + ".a", repeat.getHeaders(), repeat.getData());
+        relay.publish(repeat.getReplyTo(), Objects.requireNonNull(ack.getJv()).serialize());
+
+        // then
+        sent.join();
+        await().until(() -> log.lines().stream()
+                .anyMatch(line -> line.contains("repeated after 180000 ms, and the stream remembers ids for 120000")));
     }
 
     @Test

@@ -199,6 +199,9 @@ abstract class QueueFixture implements PublishQueue.Port {
     }
 
     @Override
+    public void storedRepeat(PublishAck ack, Duration age) {}
+
+    @Override
     public void ended(PendingPublish publish, PublishOutcome outcome) {
         int number = numberOf(publish);
         assertThat(succeeded.containsKey(number) || failed.containsKey(number))
