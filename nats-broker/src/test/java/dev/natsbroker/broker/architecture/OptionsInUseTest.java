@@ -94,9 +94,9 @@ class OptionsInUseTest {
         List<String> passive = List.of(JETSTREAM + ".model", JETSTREAM + ".rules", PackageTable.BASE + ".monitoring");
 
         assertThat(unreadBelow(StreamConfig.class, passive)).containsExactly("StreamConfig.description");
-        // Consumers read the limits through SubjectLimitRules.inForce, which also knows their metadata key.
+        // Consumers read the limits through ParallelKeys and SubjectLimitRules, which also know their metadata keys.
         assertThat(unreadBelow(ConsumerConfig.class, passive))
-                .containsExactly("ConsumerConfig.maxAckPendingPerSubject");
+                .containsExactly("ConsumerConfig.maxAckPending", "ConsumerConfig.maxAckPendingPerSubject");
     }
 
     @Test

@@ -53,7 +53,7 @@ public final class Stamp {
             return false;
         }
         number = numberOf(reply, offset + length);
-        details = fourDigits(reply, at + DETAILS_AT) << DIGIT_BITS | digit(reply[at + TAG_AT - 1]);
+        details = (long) fourDigits(reply, at + DETAILS_AT) << DIGIT_BITS | digit(reply[at + TAG_AT - 1]);
         tag = tagOf(reply, offset + length);
         return (eightDigits(reply, at + NAME_AT) | number | details | tag) >= 0
                 && behind() < Math.min(number, BEHIND_LIMIT)
