@@ -162,19 +162,8 @@ final class Answers {
             }
         } else if (publish.isProbe()
                 && (!failure.isOutage() || failure.errorCode() == ErrorCodes.DUPLICATE_IN_PROCESS)) {
-            // Only an earlier probe can be "in process". An overtaken message stays in doubt, since the stream may have
-            // forgotten its id.
-            queue.answered();
-            PublishFailure refusal = publish.refusal();
-            boolean wasRefused = refusal != null
-                    && refusal.isUnmetExpectation()
-                    && failure.errorCode() == ErrorCodes.WRONG_LAST_MESSAGE_ID;
-            ledger.end(
-                    publish,
-                    wasRefused
-                            ? refusal
-                            : publish.failure(PublishFailure.NO_ANSWER).overtaken(),
-                    now);
+            queue.answered(); // only an earlier probe can be "in process"
+            ledger.end(publish, failureAfterProbe(publish, failure), now);
         } else if (failure.isOutage()) {
             publish.refused(failure);
             if (wasUnderWay) {
@@ -183,6 +172,15 @@ final class Answers {
         } else {
             refused(publish, queue, failure, now);
         }
+    }
+
+    /** The stream lacks the message. An overtaken one stays in doubt, since the stream may have forgotten its id. */
+    private static PublishFailure failureAfterProbe(PendingPublish publish, PublishFailure answer) {
+        PublishFailure refusal = publish.refusal();
+        if (refusal != null && refusal.isUnmetExpectation() && answer.errorCode() == ErrorCodes.WRONG_LAST_MESSAGE_ID) {
+            return refusal;
+        }
+        return publish.failure(PublishFailure.NO_ANSWER).overtaken();
     }
 
     /** Takes what a queue has under way for lost. */

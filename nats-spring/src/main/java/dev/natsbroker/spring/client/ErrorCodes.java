@@ -52,7 +52,8 @@ public final class ErrorCodes {
                 || (status == UNAVAILABLE && !isNotEnabled(code))
                 || code == ACCOUNT_RESOURCES_EXCEEDED
                 || code == WRONG_LAST_SEQUENCE_FOR_NOW
-                || code == PRODUCER_OVERTAKEN;
+                || code == PRODUCER_OVERTAKEN
+                || code == PRODUCER_FORGOTTEN;
     }
 
     /** The temporary errors that pass without anybody's help, and that a {@link Producer} therefore waits out. A full stream is not among them. */
