@@ -28,13 +28,15 @@ public final class JdbcInbox implements Inbox {
 
     private final JdbcOutbox outbox;
     private final OutboxDatabase database;
+    private final Tables tables;
     private final Dialect dialect;
 
     /** Creates the inbox that belongs to an outbox. */
     public JdbcInbox(JdbcOutbox outbox) {
         this.outbox = outbox;
         this.database = outbox.database();
-        this.dialect = database.dialect();
+        this.tables = database.tables();
+        this.dialect = tables.dialect();
     }
 
     @Override
@@ -58,7 +60,7 @@ public final class JdbcInbox implements Inbox {
 
     /** Number and age of the rows. Above 10,000 the number is the database's estimate, so that a large table is not read. */
     public Rows rows() {
-        return database.autoCommit(jdbc -> {
+        return tables.autoCommit(jdbc -> {
             long count =
                     number(jdbc, "SELECT COUNT(*) FROM (SELECT id FROM nats_inbox LIMIT " + COUNTED_ROWS + ") counted");
             return Rows.of(
@@ -73,14 +75,14 @@ public final class JdbcInbox implements Inbox {
 
     /** Deletes one batch of the rows that are older than {@code retention}; returns whether there may be more. */
     boolean prune(Duration retention) {
-        List<byte[]> ids = database.autoCommit(jdbc -> jdbc.query(
+        List<byte[]> ids = tables.autoCommit(jdbc -> jdbc.query(
                 "SELECT id FROM nats_inbox WHERE created_at < " + dialect.nowPlusMillis()
                         + " ORDER BY created_at LIMIT " + PRUNE_BATCH,
                 (row, number) -> row.getBytes(1),
                 -retention.toMillis()));
         if (!ids.isEmpty()) {
             String delete = dialect.deleteByIds("nats_inbox", Collections.nCopies(ids.size(), "?"));
-            database.autoCommit(jdbc -> jdbc.update(delete, ids.toArray()));
+            tables.autoCommit(jdbc -> jdbc.update(delete, ids.toArray()));
         }
         return ids.size() == PRUNE_BATCH;
     }
@@ -92,8 +94,8 @@ public final class JdbcInbox implements Inbox {
         @Override
         public boolean record(String consumer, String messageId) {
             byte[] id = Columns.digest(consumer.length() + ":" + consumer + messageId);
-            boolean isNew = database.insertIfAbsent(
-                    database.inCurrentTransaction(),
+            boolean isNew = tables.insertIfAbsent(
+                    database.inCurrentTransaction().jdbc(),
                     "INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (?, ?, ?, " + dialect.now()
                             + ")",
                     id,
@@ -118,6 +120,7 @@ public final class JdbcInbox implements Inbox {
             byte[] id = firstId;
             if (id != null
                     && database.inCurrentTransaction()
+                            .jdbc()
                             .queryForList("SELECT 1 FROM nats_inbox WHERE id = ?", new Object[] {id})
                             .isEmpty()) {
                 throw new UnexpectedRollbackException(

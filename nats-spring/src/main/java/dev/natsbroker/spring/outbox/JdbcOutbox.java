@@ -39,7 +39,7 @@ public final class JdbcOutbox implements Outbox {
      */
     public JdbcOutbox(OutboxDatabase database, NatsConnectionFactory connections, SendObservations observations) {
         this.database = database;
-        this.table = new OutboxTable(database);
+        this.table = new OutboxTable(database.tables());
         this.connections = connections;
         this.limits = new MessageLimits(connections);
         this.observations = observations;
@@ -54,7 +54,7 @@ public final class JdbcOutbox implements Outbox {
                 .observe(() -> {
                     limits.requireFitsStream(own, 0);
                     inTransaction(() -> {
-                        table.insert(key, own, headers);
+                        table.insert(database.inCurrentTransaction().jdbc(), key, own, headers);
                         wakeAfterCommit();
                     });
                 });

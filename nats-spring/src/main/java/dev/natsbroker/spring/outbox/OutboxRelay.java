@@ -41,8 +41,8 @@ public final class OutboxRelay implements SmartLifecycle {
             return;
         }
         RelayLoop loop = new RelayLoop(
-                new OutboxTable(outbox.database()),
-                new RelayLease(outbox.database(), settings.lease(), System::nanoTime),
+                new OutboxTable(outbox.database().tables()),
+                new RelayLease(outbox.database().tables(), settings.lease(), System::nanoTime),
                 outbox.connections(),
                 outbox.wakeup(),
                 settings,

@@ -5,6 +5,7 @@ import io.nats.client.impl.Headers;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The statements on {@code nats_outbox}. Thread-safe.
@@ -13,40 +14,39 @@ import java.util.Objects;
  * empty, and then read the whole of a backlog for each batch.
  */
 final class OutboxTable {
-    private final OutboxDatabase database;
+    private final Tables tables;
     private final Dialect dialect;
 
     /** A row without its message; {@code isHeld} if it is parked, or its next attempt is not due. */
     record Entry(long id, long keyHash, int bytes, boolean isHeld) {}
 
-    OutboxTable(OutboxDatabase database) {
-        this.database = database;
-        this.dialect = database.dialect();
+    OutboxTable(Tables tables) {
+        this.tables = tables;
+        this.dialect = tables.dialect();
     }
 
     /** Two keys with the same hash would merely share one order. */
-    void insert(String key, Message message, Headers headers) {
+    void insert(JdbcTemplate jdbc, String key, Message message, Headers headers) {
         String text = Columns.text(headers);
-        database.inCurrentTransaction()
-                .update(
-                        "INSERT INTO nats_outbox (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
-                                + " VALUES (?, ?, ?, ?, ?, ?, " + dialect.now() + ")",
-                        ByteBuffer.wrap(Columns.digest(key)).getLong(),
-                        Columns.label(key),
-                        message.getSubject(),
-                        text,
-                        message.getData(),
-                        text.length() + message.getData().length);
+        jdbc.update(
+                "INSERT INTO nats_outbox (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
+                        + " VALUES (?, ?, ?, ?, ?, ?, " + dialect.now() + ")",
+                ByteBuffer.wrap(Columns.digest(key)).getLong(),
+                Columns.label(key),
+                message.getSubject(),
+                text,
+                message.getData(),
+                text.length() + message.getData().length);
     }
 
     boolean isEmpty() {
-        return database.autoCommit(
+        return tables.autoCommit(
                 jdbc -> jdbc.queryForList("SELECT 1 FROM nats_outbox LIMIT 1").isEmpty());
     }
 
     /** The rows of the keys in a range, each key from its oldest row. */
     List<Entry> entries(long firstKeyHash, long lastKeyHash, int limit) {
-        return database.autoCommit(jdbc -> jdbc.query(
+        return tables.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now()
                         + " FROM nats_outbox WHERE key_hash BETWEEN " + firstKeyHash + " AND " + lastKeyHash
                         + " ORDER BY key_hash, id LIMIT "
@@ -56,7 +56,7 @@ final class OutboxTable {
 
     /** Those of the rows that still exist, the oldest first. */
     List<OutboxRow> load(List<Long> ids) {
-        return database.autoCommit(jdbc -> jdbc.query(
+        return tables.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, key_hash, subject, headers, payload, attempts FROM nats_outbox"
                         + Dialect.whereIdIn(ids.stream().map(Object::toString).toList()) + " ORDER BY id",
                 (row, number) -> new OutboxRow(
@@ -73,7 +73,7 @@ final class OutboxTable {
         for (int from = 0; from < ids.size(); from += Batch.MAX_ROWS) {
             String delete =
                     dialect.deleteByIds("nats_outbox", ids.subList(from, Math.min(ids.size(), from + Batch.MAX_ROWS)));
-            database.autoCommit(jdbc -> jdbc.update(delete));
+            tables.autoCommit(jdbc -> jdbc.update(delete));
         }
     }
 
@@ -105,7 +105,7 @@ final class OutboxTable {
 
     private void update(String assignments, List<Object[]> rows) {
         if (!rows.isEmpty()) {
-            database.autoCommit(
+            tables.autoCommit(
                     jdbc -> jdbc.batchUpdate("UPDATE nats_outbox SET " + assignments + " WHERE id = ?", rows));
         }
     }
@@ -119,11 +119,11 @@ final class OutboxTable {
     }
 
     private boolean changeParked(String change, long id) {
-        return database.autoCommit(jdbc -> jdbc.update(change + " WHERE id = ? AND parked_at IS NOT NULL", id) == 1);
+        return tables.autoCommit(jdbc -> jdbc.update(change + " WHERE id = ? AND parked_at IS NOT NULL", id) == 1);
     }
 
     List<ParkedMessage> parked(int limit) {
-        return database.autoCommit(jdbc -> jdbc.query(
+        return tables.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, ordering_key, subject, COALESCE(reason, '') FROM nats_outbox WHERE parked_at IS NOT NULL"
                         + " ORDER BY id LIMIT ?",
                 (row, number) ->
@@ -137,7 +137,7 @@ final class OutboxTable {
                 + ", COUNT(parked_at), "
                 + dialect.millisSince("MIN(CASE WHEN parked_at IS NOT NULL THEN created_at END)")
                 + " FROM nats_outbox";
-        return database.autoCommit(jdbc -> Objects.requireNonNull(jdbc.queryForObject(
+        return tables.autoCommit(jdbc -> Objects.requireNonNull(jdbc.queryForObject(
                 query,
                 (row, number) -> new Backlog(
                         Rows.of(row.getLong(1), row.getLong(2)), Rows.of(row.getLong(3), row.getLong(4))))));

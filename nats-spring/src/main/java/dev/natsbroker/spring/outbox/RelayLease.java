@@ -11,7 +11,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * <p>Design note: a row lock would occupy a connection of the pool while the relay waits for a server, and a process that hangs would keep it.
  */
 final class RelayLease {
-    private final OutboxDatabase database;
+    private final Tables tables;
     private final Duration duration;
     private final LongSupplier nanoTime;
     private final String owner = UUID.randomUUID().toString();
@@ -20,8 +20,8 @@ final class RelayLease {
     /** Read before the statement, so that the lease ends here no later than in the database. */
     private long renewedAt;
 
-    RelayLease(OutboxDatabase database, Duration duration, LongSupplier nanoTime) {
-        this.database = database;
+    RelayLease(Tables tables, Duration duration, LongSupplier nanoTime) {
+        this.tables = tables;
         this.duration = duration;
         this.nanoTime = nanoTime;
     }
@@ -30,14 +30,14 @@ final class RelayLease {
     boolean acquire() {
         long now = nanoTime.getAsLong();
         if (!isHeld || now - renewedAt > duration.toNanos() / 3) {
-            isHeld = database.autoCommit(jdbc -> take(jdbc) || create(jdbc));
+            isHeld = tables.autoCommit(jdbc -> take(jdbc) || create(jdbc));
             renewedAt = now;
         }
         return isHeld;
     }
 
     private boolean take(JdbcTemplate jdbc) {
-        Dialect dialect = database.dialect();
+        Dialect dialect = tables.dialect();
         String update = "UPDATE nats_outbox_lease SET holder = ?, expires_at = " + dialect.nowPlusMillis()
                 + " WHERE id = 1 AND (holder IS NULL OR holder = ? OR expires_at < " + dialect.now() + ")";
         return jdbc.update(update, owner, duration.toMillis(), owner) == 1;
@@ -46,9 +46,9 @@ final class RelayLease {
     /** The schema does not bring the row, because applications' tests empty all tables. */
     private boolean create(JdbcTemplate jdbc) {
         String insert = "INSERT INTO nats_outbox_lease (id, holder, expires_at) VALUES (1, ?, "
-                + database.dialect().nowPlusMillis() + ")";
+                + tables.dialect().nowPlusMillis() + ")";
         return jdbc.queryForList("SELECT id FROM nats_outbox_lease").isEmpty()
-                && database.insertIfAbsent(jdbc, insert, owner, duration.toMillis());
+                && tables.insertIfAbsent(jdbc, insert, owner, duration.toMillis());
     }
 
     /** False after a pause in which another relay may have taken over. */
@@ -62,7 +62,7 @@ final class RelayLease {
             return false;
         }
         isHeld = false;
-        database.autoCommit(
+        tables.autoCommit(
                 jdbc -> jdbc.update("UPDATE nats_outbox_lease SET holder = NULL WHERE id = 1 AND holder = ?", owner));
         return true;
     }

@@ -80,7 +80,7 @@ class OutboxBacklogTest extends OutboxFixture {
     @Test
     void shouldReadNothingWhileAnotherInstanceHasTheLease() {
         // given
-        RelayLease other = new RelayLease(database, NEVER, System::nanoTime);
+        RelayLease other = new RelayLease(database.tables(), NEVER, System::nanoTime);
         other.acquire();
         commit(1_000, "key", 10);
 

@@ -199,8 +199,8 @@ abstract class OutboxContract extends ReleasedTablesContract {
     void shouldGiveTheLeaseToOneRelayUntilItIsReleasedOrExpires() {
         // given
         AtomicLong time = new AtomicLong();
-        RelayLease paused = new RelayLease(database, NEVER, time::get);
-        RelayLease other = new RelayLease(database, NEVER, () -> 0);
+        RelayLease paused = new RelayLease(database.tables(), NEVER, time::get);
+        RelayLease other = new RelayLease(database.tables(), NEVER, () -> 0);
         assertThat(other.acquire()).isTrue();
         assertThat(paused.acquire()).isFalse();
         other.release();
@@ -211,7 +211,7 @@ abstract class OutboxContract extends ReleasedTablesContract {
         time.set(NEVER.toNanos());
         operator.update(
                 "UPDATE nats_outbox_lease SET expires_at = "
-                        + database.dialect().nowPlusMillis(),
+                        + database.tables().dialect().nowPlusMillis(),
                 -1000);
 
         // then
@@ -226,7 +226,8 @@ abstract class OutboxContract extends ReleasedTablesContract {
         operator.execute("DROP TABLE nats_inbox");
 
         assertThatThrownBy(database::requireTables)
-                .hasMessageContainingAll("[nats_inbox]", database.dialect().location(), "initialize-schema");
+                .hasMessageContainingAll(
+                        "[nats_inbox]", database.tables().dialect().location(), "initialize-schema");
         database.createTables();
         database.requireTables();
     }
@@ -328,7 +329,9 @@ abstract class OutboxContract extends ReleasedTablesContract {
         inbox.inTransaction(old -> IntStream.range(0, 501).forEach(i -> old.record("c", "old" + i)));
         Duration age = Duration.ofDays(40);
         operator.update(
-                "UPDATE nats_inbox SET created_at = " + database.dialect().nowPlusMillis(), -age.toMillis());
+                "UPDATE nats_inbox SET created_at = "
+                        + database.tables().dialect().nowPlusMillis(),
+                -age.toMillis());
         record("c", "new");
         assertThat(inbox.rows().oldest()).isBetween(age.minusHours(2), age.plusHours(2));
 
@@ -340,7 +343,7 @@ abstract class OutboxContract extends ReleasedTablesContract {
         // then
         assertThat(record("c", "new")).isFalse();
         assertThat(record("c", "old7")).isTrue();
-        assertThat(operator.queryForObject(database.dialect().estimateRows("nats_inbox"), Long.class))
+        assertThat(operator.queryForObject(database.tables().dialect().estimateRows("nats_inbox"), Long.class))
                 .isNotNull();
     }
 }

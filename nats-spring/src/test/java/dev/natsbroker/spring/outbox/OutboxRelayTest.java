@@ -128,7 +128,7 @@ class OutboxRelayTest extends OutboxFixture {
         // given
         publisher.publish("out.a", "1");
         publisher.publish("out.a", "2");
-        OutboxTable table = new OutboxTable(database);
+        OutboxTable table = new OutboxTable(database.tables());
         Outcomes outcomes = new Outcomes(table, new Wakeup());
         AtomicInteger checks = new AtomicInteger();
 
@@ -200,7 +200,7 @@ class OutboxRelayTest extends OutboxFixture {
 
         // then
         await().untilAsserted(() -> assertThat(stored("OUT")).containsExactly("last"));
-        await().until(new RelayLease(database, NEVER, System::nanoTime)::acquire);
+        await().until(new RelayLease(database.tables(), NEVER, System::nanoTime)::acquire);
     }
 
     @Test

@@ -38,7 +38,8 @@ abstract class ReleasedTablesContract extends OutboxFixture {
     private String script;
 
     private void load(String release) throws Exception {
-        script = read("release/" + release + '/' + TableRecorder.fileName(database.dialect()));
+        script = read("release/" + release + '/'
+                + TableRecorder.fileName(database.tables().dialect()));
         operator.execute("DROP TABLE nats_outbox, nats_outbox_lease, nats_inbox");
         new ResourceDatabasePopulator(false, false, UTF_8.name(), new ByteArrayResource(script.getBytes(UTF_8)))
                 .execute(Objects.requireNonNull(operator.getDataSource()));

@@ -63,14 +63,14 @@ final class TableRecorder extends OutboxFixture {
         try {
             new RecordedOutbox(this).write();
             new RecordedInbox(source, outbox).deliver();
-            Files.writeString(folder.resolve(fileName(database.dialect())), dump());
+            Files.writeString(folder.resolve(fileName(database.tables().dialect())), dump());
         } finally {
             closeOutbox();
         }
     }
 
     private String dump() throws Exception {
-        Dialect dialect = database.dialect();
+        Dialect dialect = database.tables().dialect();
         StringBuilder script = new StringBuilder("-- Written by TableRecorder. Never adapt it to a later release.\n\n")
                 .append(new ClassPathResource(dialect.script()).getContentAsString(UTF_8));
         for (String table : List.of("nats_outbox", "nats_outbox_lease", "nats_inbox")) {
@@ -93,7 +93,7 @@ final class TableRecorder extends OutboxFixture {
             columns.add(row.getMetaData().getColumnName(column).toLowerCase(Locale.ROOT));
             values.add(literal(row, column));
         }
-        boolean hasIdentity = table.equals("nats_outbox") && database.dialect() != Dialect.MYSQL;
+        boolean hasIdentity = table.equals("nats_outbox") && database.tables().dialect() != Dialect.MYSQL;
         return "INSERT INTO " + table + columns + (hasIdentity ? " OVERRIDING SYSTEM VALUE" : "") + values;
     }
 
@@ -107,9 +107,11 @@ final class TableRecorder extends OutboxFixture {
         }
         if (value instanceof byte[] || value instanceof Blob) {
             String hex = HexFormat.of().formatHex(row.getBytes(column));
-            return database.dialect() == Dialect.POSTGRESQL ? "decode('" + hex + "', 'hex')" : "X'" + hex + "'";
+            return database.tables().dialect() == Dialect.POSTGRESQL
+                    ? "decode('" + hex + "', 'hex')"
+                    : "X'" + hex + "'";
         }
-        if (value instanceof Timestamp && database.dialect() == Dialect.MYSQL) {
+        if (value instanceof Timestamp && database.tables().dialect() == Dialect.MYSQL) {
             // As a string, MariaDB's driver drops the leading zeros of the fraction.
             return "'" + row.getObject(column, LocalDateTime.class) + "'";
         }
