@@ -54,7 +54,7 @@ public final class JdbcOutbox implements Outbox {
                 .observe(() -> {
                     limits.requireFitsStream(own, 0);
                     inTransaction(() -> {
-                        table.insert(database.inCurrentTransaction().jdbc(), key, own, headers);
+                        table.insert(database.inCurrentTransaction().jdbc(), NewRow.of(key, own));
                         wakeAfterCommit();
                     });
                 });

@@ -1,8 +1,5 @@
 package dev.natsbroker.spring.outbox;
 
-import io.nats.client.Message;
-import io.nats.client.impl.Headers;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -25,18 +22,16 @@ final class OutboxTable {
         this.dialect = tables.dialect();
     }
 
-    /** Two keys with the same hash would merely share one order. */
-    void insert(JdbcTemplate jdbc, String key, Message message, Headers headers) {
-        String text = Columns.text(headers);
+    void insert(JdbcTemplate jdbc, NewRow row) {
         jdbc.update(
                 "INSERT INTO nats_outbox (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
                         + " VALUES (?, ?, ?, ?, ?, ?, " + dialect.now() + ")",
-                ByteBuffer.wrap(Columns.digest(key)).getLong(),
-                Columns.label(key),
-                message.getSubject(),
-                text,
-                message.getData(),
-                text.length() + message.getData().length);
+                row.keyHash(),
+                row.key(),
+                row.subject(),
+                row.headers(),
+                row.payload(),
+                row.bytes());
     }
 
     boolean isEmpty() {
