@@ -61,11 +61,12 @@ public final class JdbcInbox implements Inbox {
     /** Number and age of the rows. Above 10,000 the number is the database's estimate, so that a large table is not read. */
     public Rows rows() {
         return tables.autoCommit(jdbc -> {
-            long count =
-                    number(jdbc, "SELECT COUNT(*) FROM (SELECT id FROM nats_inbox LIMIT " + COUNTED_ROWS + ") counted");
+            long count = number(
+                    jdbc,
+                    "SELECT COUNT(*) FROM (SELECT id FROM " + tables.inbox() + " LIMIT " + COUNTED_ROWS + ") counted");
             return Rows.of(
-                    count < COUNTED_ROWS ? count : Math.max(count, number(jdbc, dialect.estimateRows("nats_inbox"))),
-                    number(jdbc, "SELECT " + dialect.millisSince("MIN(created_at)") + " FROM nats_inbox"));
+                    count < COUNTED_ROWS ? count : Math.max(count, number(jdbc, dialect.estimateRows(tables.inbox()))),
+                    number(jdbc, "SELECT " + dialect.millisSince("MIN(created_at)") + " FROM " + tables.inbox()));
         });
     }
 
@@ -76,12 +77,12 @@ public final class JdbcInbox implements Inbox {
     /** Deletes one batch of the rows that are older than {@code retention}; returns whether there may be more. */
     boolean prune(Duration retention) {
         List<byte[]> ids = tables.autoCommit(jdbc -> jdbc.query(
-                "SELECT id FROM nats_inbox WHERE created_at < " + dialect.nowPlusMillis()
+                "SELECT id FROM " + tables.inbox() + " WHERE created_at < " + dialect.nowPlusMillis()
                         + " ORDER BY created_at LIMIT " + PRUNE_BATCH,
                 (row, number) -> row.getBytes(1),
                 -retention.toMillis()));
         if (!ids.isEmpty()) {
-            String delete = dialect.deleteByIds("nats_inbox", Collections.nCopies(ids.size(), "?"));
+            String delete = dialect.deleteByIds(tables.inbox(), Collections.nCopies(ids.size(), "?"));
             tables.autoCommit(jdbc -> jdbc.update(delete, ids.toArray()));
         }
         return ids.size() == PRUNE_BATCH;
@@ -94,10 +95,12 @@ public final class JdbcInbox implements Inbox {
         @Override
         public boolean record(String consumer, String messageId) {
             byte[] id = Columns.digest(consumer.length() + ":" + consumer + messageId);
-            boolean isNew = tables.insertIfAbsent(
-                    database.inCurrentTransaction().jdbc(),
-                    "INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (?, ?, ?, " + dialect.now()
-                            + ")",
+            Joined joined = database.inCurrentTransaction();
+            Tables own = joined.tables();
+            boolean isNew = own.insertIfAbsent(
+                    joined.jdbc(),
+                    "INSERT INTO " + own.inbox() + " (id, consumer, message_id, created_at) VALUES (?, ?, ?, "
+                            + own.dialect().now() + ")",
                     id,
                     Columns.label(consumer),
                     Columns.label(messageId));
@@ -118,11 +121,12 @@ public final class JdbcInbox implements Inbox {
          */
         void requireIntact() {
             byte[] id = firstId;
-            if (id != null
-                    && database.inCurrentTransaction()
-                            .jdbc()
-                            .queryForList("SELECT 1 FROM nats_inbox WHERE id = ?", new Object[] {id})
-                            .isEmpty()) {
+            if (id == null) {
+                return;
+            }
+            Joined joined = database.inCurrentTransaction();
+            String query = "SELECT 1 FROM " + joined.tables().inbox() + " WHERE id = ?";
+            if (joined.jdbc().queryForList(query, new Object[] {id}).isEmpty()) {
                 throw new UnexpectedRollbackException(
                         "The database has rolled back the listener's transaction; do not catch its errors");
             }
