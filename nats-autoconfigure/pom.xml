@@ -235,17 +235,17 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the tests of the outbox. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-flyway</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.liquibase</groupId>
       <artifactId>liquibase-core</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
+    <!-- For the tests of the outbox. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-orm</artifactId>

@@ -11,6 +11,7 @@ import dev.natsbroker.spring.outbox.JdbcOutbox;
 import dev.natsbroker.spring.outbox.OutboxDatabase;
 import dev.natsbroker.spring.outbox.OutboxRelay;
 import dev.natsbroker.spring.outbox.RelaySettings;
+import dev.natsbroker.spring.outbox.TableNames;
 import dev.natsbroker.spring.outbox.TraceScope;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.micrometer.observation.ObservationRegistry;
@@ -28,6 +29,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -61,13 +64,23 @@ public final class NatsOutboxAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(JdbcTemplate.class)
+    @Import({OutboxMigrations.WithFlyway.class, OutboxMigrations.WithLiquibase.class})
     static class JdbcConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
+        TableNames natsOutboxTableNames(NatsProperties properties, Environment environment) {
+            return OutboxTableNames.of(properties.getOutbox(), environment);
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
         OutboxDatabase natsOutboxDatabase(
-                ObjectProvider<DataSource> dataSources, ObjectProvider<PlatformTransactionManager> managers) {
-            return new OutboxDatabase(only(dataSources, "DataSource"), only(managers, "PlatformTransactionManager"));
+                ObjectProvider<DataSource> dataSources,
+                ObjectProvider<PlatformTransactionManager> managers,
+                TableNames names) {
+            return new OutboxDatabase(
+                    only(dataSources, "DataSource"), only(managers, "PlatformTransactionManager"), names);
         }
 
         private static <T> T only(ObjectProvider<T> beans, String type) {

@@ -12,6 +12,12 @@ public class OutboxProperties {
     /** Whether transactions write their messages to an outbox table, and listeners can have an inbox. */
     private boolean enabled;
 
+    /** Schema of the tables; in MySQL, their database. By default the connection's if it has them, or else Flyway's, Liquibase's or Hibernate's. */
+    private @Nullable String schema;
+
+    /** Start of the names of the tables. */
+    private String tablePrefix = "nats_";
+
     /** When to create missing tables at startup. */
     private InitializeSchema initializeSchema = InitializeSchema.EMBEDDED;
 
@@ -33,6 +39,42 @@ public class OutboxProperties {
 
     public void setEnabled(boolean enabled) {
         this.enabled = enabled;
+    }
+
+    /**
+     * Returns the schema of the tables, if it is given.
+     *
+     * @since 0.5.0
+     */
+    public @Nullable String getSchema() {
+        return schema;
+    }
+
+    /**
+     * Sets the schema of the tables.
+     *
+     * @since 0.5.0
+     */
+    public void setSchema(@Nullable String schema) {
+        this.schema = schema;
+    }
+
+    /**
+     * Returns the start of the names of the tables.
+     *
+     * @since 0.5.0
+     */
+    public String getTablePrefix() {
+        return tablePrefix;
+    }
+
+    /**
+     * Sets the start of the names of the tables.
+     *
+     * @since 0.5.0
+     */
+    public void setTablePrefix(String tablePrefix) {
+        this.tablePrefix = tablePrefix;
     }
 
     public InitializeSchema getInitializeSchema() {

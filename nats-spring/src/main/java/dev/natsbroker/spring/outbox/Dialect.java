@@ -80,13 +80,44 @@ enum Dialect {
     }
 
     /** A query for about the number of rows, which does not read them. */
-    String estimateRows(String table) {
+    String estimateRows(TableSet tables, String suffix) {
+        String schema = tables.schema();
         return switch (this) {
-            case POSTGRESQL -> "SELECT CAST(reltuples AS BIGINT) FROM pg_class WHERE oid = '" + table + "'::regclass";
+            case POSTGRESQL ->
+                "SELECT CAST(reltuples AS BIGINT) FROM pg_class WHERE oid = " + literal(tables.table(suffix))
+                        + "::regclass";
             case MYSQL ->
-                "SELECT table_rows FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = '"
-                        + table + "'";
-            case H2 -> "SELECT COUNT(*) FROM " + table;
+                "SELECT table_rows FROM information_schema.tables WHERE table_schema = "
+                        + (schema == null ? "DATABASE()" : literal(schema)) + " AND table_name = "
+                        + literal(tables.prefix() + suffix);
+            case H2 -> "SELECT COUNT(*) FROM " + tables.table(suffix);
         };
+    }
+
+    /** A query for the schema in which the connection looks for a table that is named without one. */
+    String defaultSchemaOf(String table) {
+        return switch (this) {
+            case POSTGRESQL ->
+                "SELECT nspname FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE c.oid = to_regclass("
+                        + literal(table) + ")";
+            case MYSQL -> "SELECT DATABASE()";
+            case H2 -> "SELECT CURRENT_SCHEMA";
+        };
+    }
+
+    /** A query that has a row if the schema in its parameter exists. */
+    String findSchema() {
+        return this == POSTGRESQL
+                ? "SELECT 1 FROM pg_namespace WHERE nspname = ?"
+                : "SELECT 1 FROM information_schema.schemata WHERE schema_name = ?";
+    }
+
+    String quote(String name) {
+        String quote = this == MYSQL ? "`" : "\"";
+        return quote + name.replace(quote, quote + quote) + quote;
+    }
+
+    private static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
     }
 }

@@ -65,7 +65,7 @@ public final class JdbcInbox implements Inbox {
                     jdbc,
                     "SELECT COUNT(*) FROM (SELECT id FROM " + tables.inbox() + " LIMIT " + COUNTED_ROWS + ") counted");
             return Rows.of(
-                    count < COUNTED_ROWS ? count : Math.max(count, number(jdbc, dialect.estimateRows(tables.inbox()))),
+                    count < COUNTED_ROWS ? count : Math.max(count, number(jdbc, tables.estimateInboxRows())),
                     number(jdbc, "SELECT " + dialect.millisSince("MIN(created_at)") + " FROM " + tables.inbox()));
         });
     }

@@ -29,12 +29,21 @@ public final class OutboxDatabase {
      * @throws NatsException if the database is not supported or cannot be reached
      */
     public OutboxDatabase(DataSource dataSource, PlatformTransactionManager transactionManager) {
+        this(dataSource, transactionManager, TableNames.DEFAULT);
+    }
+
+    /**
+     * The same, for tables with other names. Spring Boot has a bean with the names that its properties give.
+     *
+     * @since 0.5.0
+     */
+    public OutboxDatabase(DataSource dataSource, PlatformTransactionManager transactionManager, TableNames names) {
         this.dataSource = dataSource instanceof TransactionAwareDataSourceProxy proxy
                 ? Objects.requireNonNull(proxy.getTargetDataSource())
                 : dataSource;
         this.transactionManager = transactionManager;
         this.joining = new JdbcTemplate(this.dataSource);
-        this.tables = new Tables(this.dataSource);
+        this.tables = new Tables(this.dataSource, names);
     }
 
     /** Whether the database exists only in memory. */

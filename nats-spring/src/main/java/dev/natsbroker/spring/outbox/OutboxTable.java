@@ -24,7 +24,8 @@ final class OutboxTable {
 
     void insert(JdbcTemplate jdbc, NewRow row) {
         jdbc.update(
-                "INSERT INTO nats_outbox (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
+                "INSERT INTO " + tables.outbox()
+                        + " (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
                         + " VALUES (?, ?, ?, ?, ?, ?, " + dialect.now() + ")",
                 row.keyHash(),
                 row.key(),
@@ -35,15 +36,15 @@ final class OutboxTable {
     }
 
     boolean isEmpty() {
-        return tables.autoCommit(
-                jdbc -> jdbc.queryForList("SELECT 1 FROM nats_outbox LIMIT 1").isEmpty());
+        return tables.autoCommit(jdbc -> jdbc.queryForList("SELECT 1 FROM " + tables.outbox() + " LIMIT 1")
+                .isEmpty());
     }
 
     /** The rows of the keys in a range, each key from its oldest row. */
     List<Entry> entries(long firstKeyHash, long lastKeyHash, int limit) {
         return tables.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now()
-                        + " FROM nats_outbox WHERE key_hash BETWEEN " + firstKeyHash + " AND " + lastKeyHash
+                        + " FROM " + tables.outbox() + " WHERE key_hash BETWEEN " + firstKeyHash + " AND " + lastKeyHash
                         + " ORDER BY key_hash, id LIMIT "
                         + limit,
                 (row, number) -> new Entry(row.getLong(1), row.getLong(2), row.getInt(3), row.getBoolean(4))));
@@ -52,7 +53,7 @@ final class OutboxTable {
     /** Those of the rows that still exist, the oldest first. */
     List<OutboxRow> load(List<Long> ids) {
         return tables.autoCommit(jdbc -> jdbc.query(
-                "SELECT id, key_hash, subject, headers, payload, attempts FROM nats_outbox"
+                "SELECT id, key_hash, subject, headers, payload, attempts FROM " + tables.outbox()
                         + Dialect.whereIdIn(ids.stream().map(Object::toString).toList()) + " ORDER BY id",
                 (row, number) -> new OutboxRow(
                         row.getLong(1),
@@ -66,8 +67,8 @@ final class OutboxTable {
     void delete(List<Outcome.Stored> stored) {
         List<String> ids = stored.stream().map(row -> Long.toString(row.id())).toList();
         for (int from = 0; from < ids.size(); from += Batch.MAX_ROWS) {
-            String delete =
-                    dialect.deleteByIds("nats_outbox", ids.subList(from, Math.min(ids.size(), from + Batch.MAX_ROWS)));
+            String delete = dialect.deleteByIds(
+                    tables.outbox(), ids.subList(from, Math.min(ids.size(), from + Batch.MAX_ROWS)));
             tables.autoCommit(jdbc -> jdbc.update(delete));
         }
     }
@@ -100,17 +101,17 @@ final class OutboxTable {
 
     private void update(String assignments, List<Object[]> rows) {
         if (!rows.isEmpty()) {
-            tables.autoCommit(
-                    jdbc -> jdbc.batchUpdate("UPDATE nats_outbox SET " + assignments + " WHERE id = ?", rows));
+            tables.autoCommit(jdbc ->
+                    jdbc.batchUpdate("UPDATE " + tables.outbox() + " SET " + assignments + " WHERE id = ?", rows));
         }
     }
 
     boolean unpark(long id) {
-        return changeParked("UPDATE nats_outbox SET parked_at = NULL", id);
+        return changeParked("UPDATE " + tables.outbox() + " SET parked_at = NULL", id);
     }
 
     boolean deleteParked(long id) {
-        return changeParked("DELETE FROM nats_outbox", id);
+        return changeParked("DELETE FROM " + tables.outbox(), id);
     }
 
     private boolean changeParked(String change, long id) {
@@ -119,8 +120,8 @@ final class OutboxTable {
 
     List<ParkedMessage> parked(int limit) {
         return tables.autoCommit(jdbc -> jdbc.query(
-                "SELECT id, ordering_key, subject, COALESCE(reason, '') FROM nats_outbox WHERE parked_at IS NOT NULL"
-                        + " ORDER BY id LIMIT ?",
+                "SELECT id, ordering_key, subject, COALESCE(reason, '') FROM " + tables.outbox()
+                        + " WHERE parked_at IS NOT NULL" + " ORDER BY id LIMIT ?",
                 (row, number) ->
                         new ParkedMessage(row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
                 limit));
@@ -131,7 +132,7 @@ final class OutboxTable {
                 + dialect.millisSince("MIN(CASE WHEN parked_at IS NULL THEN created_at END)")
                 + ", COUNT(parked_at), "
                 + dialect.millisSince("MIN(CASE WHEN parked_at IS NOT NULL THEN created_at END)")
-                + " FROM nats_outbox";
+                + " FROM " + tables.outbox();
         return tables.autoCommit(jdbc -> Objects.requireNonNull(jdbc.queryForObject(
                 query,
                 (row, number) -> new Backlog(

@@ -38,16 +38,16 @@ final class RelayLease {
 
     private boolean take(JdbcTemplate jdbc) {
         Dialect dialect = tables.dialect();
-        String update = "UPDATE nats_outbox_lease SET holder = ?, expires_at = " + dialect.nowPlusMillis()
+        String update = "UPDATE " + tables.lease() + " SET holder = ?, expires_at = " + dialect.nowPlusMillis()
                 + " WHERE id = 1 AND (holder IS NULL OR holder = ? OR expires_at < " + dialect.now() + ")";
         return jdbc.update(update, owner, duration.toMillis(), owner) == 1;
     }
 
     /** The schema does not bring the row, because applications' tests empty all tables. */
     private boolean create(JdbcTemplate jdbc) {
-        String insert = "INSERT INTO nats_outbox_lease (id, holder, expires_at) VALUES (1, ?, "
+        String insert = "INSERT INTO " + tables.lease() + " (id, holder, expires_at) VALUES (1, ?, "
                 + tables.dialect().nowPlusMillis() + ")";
-        return jdbc.queryForList("SELECT id FROM nats_outbox_lease").isEmpty()
+        return jdbc.queryForList("SELECT id FROM " + tables.lease()).isEmpty()
                 && tables.insertIfAbsent(jdbc, insert, owner, duration.toMillis());
     }
 
@@ -62,8 +62,8 @@ final class RelayLease {
             return false;
         }
         isHeld = false;
-        tables.autoCommit(
-                jdbc -> jdbc.update("UPDATE nats_outbox_lease SET holder = NULL WHERE id = 1 AND holder = ?", owner));
+        tables.autoCommit(jdbc ->
+                jdbc.update("UPDATE " + tables.lease() + " SET holder = NULL WHERE id = 1 AND holder = ?", owner));
         return true;
     }
 }

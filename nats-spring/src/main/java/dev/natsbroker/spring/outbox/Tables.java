@@ -4,32 +4,45 @@ import dev.natsbroker.spring.NatsException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.datasource.init.ScriptException;
 
-/** The tables of outbox and inbox in one database. Thread-safe. */
+/**
+ * The tables of outbox and inbox in one database. Once they are found their names have the schema, so that a connection which was switched to
+ * a tenant's schema still writes to the outbox that is relayed. Asking for a name takes no connection. Thread-safe.
+ */
 final class Tables {
-    private static final List<String> TABLES = List.of("nats_outbox", "nats_outbox_lease", "nats_inbox");
-
     /** Instances that start together can collide once at each statement of the script. */
-    private static final int SCRIPT_ATTEMPTS = 6;
+    private static final int SCRIPT_ATTEMPTS = 7;
 
     private final DataSource dataSource;
+    private final TableNames names;
     private final Dialect dialect;
+    private volatile TableSet current;
+    /** A migration may create the tables after this object. Until then, each use of a connection looks for them. */
+    private volatile boolean isFound;
 
-    /** Connects to find out which database it is. */
-    Tables(DataSource dataSource) {
+    /** Connects to find out which database it is, and where the tables are. */
+    Tables(DataSource dataSource, TableNames names) {
         this.dataSource = dataSource;
+        this.names = names;
         this.dialect = withConnection(Tables::dialectOf);
+        this.current = new TableSet(dialect, names.schema(), names.prefix());
+        locate();
+    }
+
+    /** The tables with the same names in another database. */
+    Tables in(DataSource other) {
+        return new Tables(other, names);
     }
 
     private static Dialect dialectOf(Connection connection) throws SQLException {
@@ -49,13 +62,26 @@ final class Tables {
                         connection -> connection.getMetaData().getURL().contains(":mem:"));
     }
 
-    /** Creates the tables unless they exist. */
+    private void locate() {
+        committing(this::locate);
+    }
+
+    private TableSet locate(Connection connection) throws SQLException {
+        Catalog catalog = new Catalog(connection);
+        Optional<TableSet> found = catalog.find(names);
+        current = found.orElseGet(() -> catalog.target(new TableNames(names.schema(), names.prefix())));
+        isFound = found.isPresent();
+        return current;
+    }
+
+    /** Creates the tables, and their schema, unless they exist. */
     void create() {
-        ResourceDatabasePopulator script =
-                new ResourceDatabasePopulator(new ClassPathResource(dialect.script(), Tables.class.getClassLoader()));
         for (int attempt = 1; !missingTables().isEmpty(); attempt++) {
             try {
-                script.execute(dataSource);
+                committing(connection -> {
+                    new TableScript(connection, names).run();
+                    return locate(connection);
+                });
                 return;
             } catch (ScriptException e) {
                 if (attempt == SCRIPT_ATTEMPTS) {
@@ -82,14 +108,18 @@ final class Tables {
     }
 
     private List<String> missingTables() {
-        return TABLES.stream().filter(table -> !exists(table)).toList();
+        locate();
+        return TableSet.SUFFIXES.stream()
+                .map(current::table)
+                .filter(table -> !exists(table))
+                .toList();
     }
 
     private boolean exists(String table) {
         try {
             return autoCommit(jdbc -> jdbc.queryForList("SELECT id FROM " + table + " WHERE 1 = 0")
                     .isEmpty());
-        } catch (BadSqlGrammarException e) {
+        } catch (BadSqlGrammarException | UncategorizedSQLException e) { // H2 has no category for a missing schema
             return false;
         }
     }
@@ -99,24 +129,38 @@ final class Tables {
     }
 
     String outbox() {
-        return "nats_outbox";
+        return current.outbox();
     }
 
     String lease() {
-        return "nats_outbox_lease";
+        return current.lease();
     }
 
     String inbox() {
-        return "nats_inbox";
+        return current.inbox();
+    }
+
+    /** A query for about the number of the inbox's rows, which does not read them. */
+    String estimateInboxRows() {
+        return dialect.estimateRows(current, TableSet.INBOX);
     }
 
     /** Runs statements that commit one by one: each sees all that is committed, and a process that is paused holds no lock. */
     <T> T autoCommit(Function<JdbcTemplate, T> statements) {
+        return committing(connection -> {
+            if (!isFound) {
+                locate(connection);
+            }
+            return statements.apply(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
+        });
+    }
+
+    private <T> T committing(ConnectionCallback<T> action) {
         return withConnection(connection -> {
             boolean before = connection.getAutoCommit();
             connection.setAutoCommit(true);
             try {
-                return statements.apply(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
+                return action.doInConnection(connection);
             } finally {
                 if (!before) {
                     connection.setAutoCommit(false);

@@ -227,7 +227,7 @@ abstract class OutboxContract extends ReleasedTablesContract {
 
         assertThatThrownBy(database::requireTables)
                 .hasMessageContainingAll(
-                        "[nats_inbox]", database.tables().dialect().location(), "initialize-schema");
+                        ".nats_inbox]", database.tables().dialect().location(), "initialize-schema");
         database.createTables();
         database.requireTables();
     }
@@ -343,7 +343,7 @@ abstract class OutboxContract extends ReleasedTablesContract {
         // then
         assertThat(record("c", "new")).isFalse();
         assertThat(record("c", "old7")).isTrue();
-        assertThat(operator.queryForObject(database.tables().dialect().estimateRows("nats_inbox"), Long.class))
+        assertThat(operator.queryForObject(database.tables().estimateInboxRows(), Long.class))
                 .isNotNull();
     }
 }
