@@ -7,4 +7,9 @@ package dev.natsbroker.spring.outbox;
  * @param parked rows that a server has rejected
  * @since 0.4.0
  */
-public record Backlog(Rows waiting, Rows parked) {}
+public record Backlog(Rows waiting, Rows parked) {
+
+    Backlog plus(Backlog other) {
+        return new Backlog(waiting.plus(other.waiting), parked.plus(other.parked));
+    }
+}

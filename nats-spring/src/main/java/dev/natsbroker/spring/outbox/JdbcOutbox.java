@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
@@ -8,16 +9,18 @@ import dev.natsbroker.spring.transaction.MessageLimits;
 import dev.natsbroker.spring.transaction.Outbox;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Writes messages to the table {@code nats_outbox} on the connection of the caller's transaction, or else in a transaction of its own. An
  * {@link OutboxRelay} publishes them. Thread-safe.
+ *
+ * <p>A message that is added after its transaction has ended, as by a {@code @TransactionalEventListener}, is committed by itself on that
+ * transaction's connection. If that fails, it waits in memory until it can be written.
  *
  * <p>The messages of one key are published in the order in which they were added, if one transaction added them, or if the earlier one had
  * committed when the later one was added. Otherwise either may come first.
@@ -26,11 +29,11 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 public final class JdbcOutbox implements Outbox {
     private final OutboxDatabase database;
-    private final OutboxTable table;
     private final NatsConnectionFactory connections;
     private final MessageLimits limits;
     private final SendObservations observations;
-    private final Wakeup wakeup = new Wakeup();
+    private final RowWriter writer;
+    private final Map<Tables, OutboxRows> rows = new ConcurrentHashMap<>();
 
     /**
      * Creates an outbox for the messages of one connection.
@@ -39,7 +42,7 @@ public final class JdbcOutbox implements Outbox {
      */
     public JdbcOutbox(OutboxDatabase database, NatsConnectionFactory connections, SendObservations observations) {
         this.database = database;
-        this.table = new OutboxTable(database.tables());
+        this.writer = new RowWriter(database, this::rowsOf);
         this.connections = connections;
         this.limits = new MessageLimits(connections);
         this.observations = observations;
@@ -52,56 +55,77 @@ public final class JdbcOutbox implements Outbox {
         observations
                 .of(NatsObservation.PUBLISH, own.getSubject(), null, headers)
                 .observe(() -> {
-                    limits.requireFitsStream(own, 0);
-                    inTransaction(() -> {
-                        table.insert(database.inCurrentTransaction().jdbc(), NewRow.of(key, own));
-                        wakeAfterCommit();
-                    });
+                    Phase phase = database.phase();
+                    if (!phase.isAfterCompletion()) { // otherwise Spring would only log the exception, while the relay
+                        // parks the row
+                        limits.requireFitsStream(own, 0);
+                    }
+                    writer.write(NewRow.of(key, own), phase);
                 });
     }
 
-    private void inTransaction(Runnable work) {
-        boolean isActive = TransactionSynchronizationManager.isActualTransactionActive();
-        if (isActive && TransactionSynchronizationManager.isSynchronizationActive()) {
-            work.run();
-            return;
-        }
-        TransactionTemplate own = new TransactionTemplate(database.transactionManager());
-        if (isActive) {
-            // It has completed, and is calling e.g. a @TransactionalEventListener: nothing that joins it would commit.
-            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-        }
-        own.executeWithoutResult(status -> work.run());
-    }
-
-    private void wakeAfterCommit() {
-        if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Completion());
-        }
-    }
-
-    /** Counts the rows, which reads the whole table. */
+    /**
+     * Counts the rows, of all tenants.
+     *
+     * @throws RuntimeException if one of the databases cannot be read
+     */
     public Backlog backlog() {
-        return table.backlog();
+        unavailableTenants().forEach((tenant, cause) -> {
+            throw new NatsException(
+                    "The outbox of the tenant '" + tenant + "' cannot be opened: " + cause.getMessage(), cause);
+        });
+        return databases().values().stream()
+                .map(OutboxRows::backlog)
+                .reduce(Backlog::plus)
+                .orElseThrow();
     }
 
-    /** Returns up to {@code limit} parked messages, the oldest first. */
+    /**
+     * Returns the rows of each database: first {@code default}, then those of the {@linkplain OutboxTenants tenants}, by name.
+     *
+     * @since 0.5.0
+     */
+    public Map<String, OutboxRows> databases() {
+        Map<String, OutboxRows> all = new LinkedHashMap<>();
+        database.databases().all().forEach((name, tables) -> all.put(name, rowsOf(tables)));
+        return all;
+    }
+
+    /**
+     * Returns why the databases of some named tenants are missing from {@link #databases}. They are tried again at each poll.
+     *
+     * @since 0.5.0
+     */
+    public Map<String, RuntimeException> unavailableTenants() {
+        return database.databases().failures();
+    }
+
+    /** Returns up to {@code limit} parked messages of the default database, the oldest first. */
     public List<ParkedMessage> parked(int limit) {
-        return table.parked(limit);
+        return defaultRows().parked(limit);
     }
 
-    /** Has a parked message published again; returns false if no parked message has this id. */
+    /** Has a parked message of the default database published again; returns false if none has this id. */
     public boolean retry(long id) {
-        boolean isFound = table.unpark(id);
-        wakeup.signal();
-        return isFound;
+        return defaultRows().retry(id);
     }
 
-    /** Deletes a parked message, so that its key continues; returns false if no parked message has this id. */
+    /** Deletes a parked message of the default database, so that its key continues; returns false if none has this id. */
     public boolean discard(long id) {
-        boolean isFound = table.deleteParked(id);
-        wakeup.signal();
-        return isFound;
+        return defaultRows().discard(id);
+    }
+
+    private OutboxRows defaultRows() {
+        return rowsOf(database.tables());
+    }
+
+    private OutboxRows rowsOf(Tables tables) {
+        return rows.computeIfAbsent(tables, OutboxRows::new);
+    }
+
+    /** Lets go of a database that is no longer relayed. */
+    void forget(OutboxRows gone) {
+        rows.remove(gone.tables());
     }
 
     OutboxDatabase database() {
@@ -113,27 +137,6 @@ public final class JdbcOutbox implements Outbox {
     }
 
     Wakeup wakeup() {
-        return wakeup;
-    }
-
-    /** Follows the transaction of one row. Owned by that transaction's thread. */
-    private final class Completion implements TransactionSynchronization {
-        private boolean isBeforeCommit;
-
-        @Override
-        public void beforeCompletion() {
-            isBeforeCommit = true;
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            if (status == STATUS_COMMITTED && !isBeforeCommit) {
-                // The row may be from an afterCommit callback, where Spring still shows the transaction as active.
-                database.commitRemainder();
-            }
-            if (status != STATUS_ROLLED_BACK) {
-                wakeup.signal();
-            }
-        }
+        return defaultRows().wakeup();
     }
 }

@@ -3,9 +3,12 @@ package dev.natsbroker.spring.outbox;
 import dev.natsbroker.spring.NatsException;
 import java.sql.Connection;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.apiguardian.api.API;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -21,6 +24,8 @@ public final class OutboxDatabase {
     private final PlatformTransactionManager transactionManager;
     private final JdbcTemplate joining;
     private final Tables tables;
+    private final Databases databases;
+    private final Transactions transactions;
 
     /**
      * Connects to find out which database it is.
@@ -44,6 +49,29 @@ public final class OutboxDatabase {
         this.transactionManager = transactionManager;
         this.joining = new JdbcTemplate(this.dataSource);
         this.tables = new Tables(this.dataSource, names);
+        this.databases = new Databases(this.dataSource, tables);
+        this.transactions = new Transactions(this.dataSource);
+        transactions.follow(transactionManager);
+    }
+
+    /**
+     * Names the other databases to which the DataSource routes. Call it before the tables are created or required.
+     *
+     * @since 0.5.0
+     */
+    public void setTenants(OutboxTenants tenants) {
+        databases.name(tenants);
+    }
+
+    /**
+     * Has the outbox follow the transactions of another manager, if they are of its DataSource. Otherwise what is published after their
+     * commit is written by another thread.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void follow(PlatformTransactionManager manager) {
+        transactions.follow(manager);
     }
 
     /** Whether the database exists only in memory. */
@@ -51,18 +79,21 @@ public final class OutboxDatabase {
         return tables.isInMemory();
     }
 
-    /** Creates the tables unless they exist. */
+    /** Creates the tables unless they exist, also for each tenant, now or when it appears. */
     public void createTables() {
         tables.create();
+        databases.createMissingTables();
+        databases.refresh();
     }
 
     /**
-     * Checks that the tables exist.
+     * Checks that the tables exist. A tenant without them does not keep the others from working: its own publishes fail.
      *
      * @throws NatsException if one is missing
      */
     public void requireTables() {
         tables.require();
+        databases.refresh();
     }
 
     Tables tables() {
@@ -73,24 +104,53 @@ public final class OutboxDatabase {
         return transactionManager;
     }
 
-    /** Statements in the calling thread's transaction. Fails if they would commit regardless of it, or never. */
-    Joined inCurrentTransaction() {
-        if (!TransactionSynchronizationManager.hasResource(dataSource)
-                || Boolean.TRUE.equals(joining.execute((ConnectionCallback<Boolean>) Connection::getAutoCommit))) {
-            throw new IllegalTransactionStateException("The current transaction has ended, or does not include the"
-                    + " outbox's DataSource; use a JDBC or JPA transaction manager of that DataSource, and"
-                    + " REQUIRES_NEW after a commit");
-        }
-        return new Joined(joining, tables);
+    Databases databases() {
+        return databases;
     }
 
-    /** Commits what was written on the connection of the calling thread's transaction since that transaction's commit. */
-    void commitRemainder() {
-        joining.execute((ConnectionCallback<Boolean>) connection -> {
+    Phase phase() {
+        return transactions.phase();
+    }
+
+    /** The calling thread's transaction. Fails if statements would commit regardless of it, or never, or where no relay reads them. */
+    Joined inCurrentTransaction() {
+        if (phase() != Phase.OPEN || onConnection(Connection::getAutoCommit)) {
+            throw new IllegalTransactionStateException("The current transaction has ended, or does not include the"
+                    + " outbox's DataSource. Publish in a transaction of a JDBC or JPA manager of that DataSource, and not"
+                    + " within another manager's; with several, name the outbox's in a bean of type OutboxDatabase");
+        }
+        return new Joined(joining, currentTables());
+    }
+
+    /** The tables for the connection of the calling thread's transaction. */
+    Tables currentTables() {
+        return onConnection(databases::require);
+    }
+
+    /** For a row that is not part of a transaction, any database will do; the tenant's own keeps the order of its key. */
+    Tables currentOrDefaultTables() {
+        try {
+            return TransactionSynchronizationManager.hasResource(dataSource) ? currentTables() : tables;
+        } catch (RuntimeException e) {
+            return tables;
+        }
+    }
+
+    /** Runs statements on the connection that a completed transaction still holds, and commits all that was written since its end. */
+    void commitAfterCompletion(Consumer<JdbcTemplate> statements) {
+        onConnection(connection -> {
+            if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+                connection.setReadOnly(false);
+            }
+            statements.accept(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
             if (!connection.getAutoCommit()) {
                 connection.commit();
             }
             return true;
         });
+    }
+
+    private <T> T onConnection(ConnectionCallback<T> action) {
+        return Objects.requireNonNull(joining.execute(action));
     }
 }

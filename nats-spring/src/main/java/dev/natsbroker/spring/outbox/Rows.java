@@ -13,4 +13,8 @@ public record Rows(long count, Duration oldest) {
     static Rows of(long count, long oldestMillis) {
         return new Rows(count, Duration.ofMillis(Math.max(0, oldestMillis)));
     }
+
+    Rows plus(Rows other) {
+        return new Rows(count + other.count, oldest.compareTo(other.oldest) >= 0 ? oldest : other.oldest);
+    }
 }

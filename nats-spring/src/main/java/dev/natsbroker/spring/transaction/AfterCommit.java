@@ -8,13 +8,11 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The messages of one transaction. Owned by the transaction's thread. */
 final class AfterCommit implements TransactionSynchronization {
     private static final Logger log = LoggerFactory.getLogger(AfterCommit.class);
 
-    private final Object key;
     private final MessagePort port;
     private final PublishFailureListener listener;
     private final List<Message> messages = new ArrayList<>();
@@ -24,25 +22,13 @@ final class AfterCommit implements TransactionSynchronization {
 
     private int published;
 
-    AfterCommit(Object key, MessagePort port, PublishFailureListener listener) {
-        this.key = key;
+    AfterCommit(MessagePort port, PublishFailureListener listener) {
         this.port = port;
         this.listener = listener;
     }
 
     void add(Message message) {
         messages.add(message);
-    }
-
-    /** Called when an inner transaction begins. */
-    @Override
-    public void suspend() {
-        TransactionSynchronizationManager.unbindResource(key);
-    }
-
-    @Override
-    public void resume() {
-        TransactionSynchronizationManager.bindResource(key, this);
     }
 
     @Override
@@ -65,10 +51,7 @@ final class AfterCommit implements TransactionSynchronization {
 
     @Override
     public void afterCompletion(int status) {
-        TransactionSynchronizationManager.unbindResourceIfPossible(key);
-        if (status == STATUS_COMMITTED) {
-            publish();
-        } else if (status == STATUS_UNKNOWN && published < messages.size()) {
+        if (status == STATUS_UNKNOWN && published < messages.size()) {
             log.warn(
                     "{} messages, the first to '{}', are not published: whether their transaction is committed is not known",
                     messages.size() - published,
@@ -76,7 +59,7 @@ final class AfterCommit implements TransactionSynchronization {
         }
     }
 
-    private void publish() {
+    void publish() {
         while (published < messages.size()) {
             Message message = messages.get(published);
             try {

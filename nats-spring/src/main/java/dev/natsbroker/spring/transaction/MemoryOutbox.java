@@ -2,6 +2,7 @@ package dev.natsbroker.spring.transaction;
 
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.Message;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Keeps messages in memory. The committing thread sends them in the order of the calls, whatever their keys. Thread-safe. */
@@ -17,18 +18,27 @@ final class MemoryOutbox implements Outbox {
     @Override
     public void add(String key, Message message) {
         port.check(message);
-        if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || !TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             sendNow(message);
-            return;
+        } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            messagesOfTransaction().add(message);
+        } else {
+            // The transaction has ended, and Spring would only log the exception of an event listener.
+            AfterCommit alone = new AfterCommit(port, listener);
+            alone.add(message);
+            alone.publish();
         }
-        AfterCommit messages = (AfterCommit) TransactionSynchronizationManager.getResource(this);
-        if (messages == null) {
-            messages = new AfterCommit(this, port, listener);
-            TransactionSynchronizationManager.bindResource(this, messages);
-            TransactionSynchronizationManager.registerSynchronization(messages);
+    }
+
+    private AfterCommit messagesOfTransaction() {
+        if (TransactionSynchronizationManager.getResource(this) instanceof AfterCommit bound) {
+            return bound;
         }
-        messages.add(message);
+        AfterCommit messages = new AfterCommit(port, listener);
+        TransactionSynchronizationManager.bindResource(this, messages);
+        TransactionSynchronizationManager.registerSynchronization(new Binding(messages));
+        TransactionSynchronizationManager.registerSynchronization(messages);
+        return messages;
     }
 
     private void sendNow(Message message) {
@@ -41,6 +51,40 @@ final class MemoryOutbox implements Outbox {
             throw e;
         } catch (Exception e) {
             throw new NatsException("Cannot publish to '" + message.getSubject() + "': " + e.getMessage(), e);
+        }
+    }
+
+    /** Keeps a transaction's messages from the transactions that begin inside of it, and from those that its event listeners begin. */
+    private final class Binding implements TransactionSynchronization {
+
+        private final AfterCommit messages;
+
+        Binding(AfterCommit messages) {
+            this.messages = messages;
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void suspend() {
+            TransactionSynchronizationManager.unbindResource(MemoryOutbox.this);
+        }
+
+        @Override
+        public void resume() {
+            TransactionSynchronizationManager.bindResource(MemoryOutbox.this, messages);
+        }
+
+        /** Before the listeners, because Spring suspends nothing for them. */
+        @Override
+        public void afterCompletion(int status) {
+            TransactionSynchronizationManager.unbindResourceIfPossible(MemoryOutbox.this);
+            if (status == STATUS_COMMITTED) {
+                messages.publish();
+            }
         }
     }
 }
