@@ -17,6 +17,7 @@ import dev.natsbroker.spring.transaction.Inbox;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -44,9 +45,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 @ConditionalOnBean(NatsProperties.class)
 @ConditionalOnBooleanProperty(name = "nats.enabled", matchIfMissing = true)
 @ConditionalOnBooleanProperty("nats.outbox.enabled")
+@Import(NatsR2dbcOutboxConfiguration.class)
 public final class NatsOutboxAutoConfiguration {
 
-    private static InvalidNatsPropertiesException unusable(String reason) {
+    static InvalidNatsPropertiesException unusable(String reason) {
         return new InvalidNatsPropertiesException("outbox.enabled", "true", reason, null);
     }
 
@@ -78,7 +80,12 @@ public final class NatsOutboxAutoConfiguration {
         OutboxDatabase natsOutboxDatabase(
                 ObjectProvider<DataSource> dataSources,
                 ObjectProvider<PlatformTransactionManager> managers,
+                ObjectProvider<RelayAccess> besideR2dbc,
                 TableNames names) {
+            RelayAccess relay = besideR2dbc.getIfAvailable();
+            if (relay != null) {
+                return new OutboxDatabase(relay.dataSource(), relay.transactionManager(), names);
+            }
             return new OutboxDatabase(
                     only(dataSources, "DataSource"), only(managers, "PlatformTransactionManager"), names);
         }
@@ -130,10 +137,12 @@ public final class NatsOutboxAutoConfiguration {
                     traces.getIfUnique(() -> TraceScope.NONE));
         }
 
+        /** Null if the application's effects are in R2DBC, which the inbox's transaction would not cover. */
         @Bean
         @ConditionalOnMissingBean(Inbox.class)
-        JdbcInbox natsInbox(JdbcOutbox outbox) {
-            return new JdbcInbox(outbox);
+        @Nullable
+        JdbcInbox natsInbox(JdbcOutbox outbox, ObjectProvider<RelayAccess> besideR2dbc) {
+            return besideR2dbc.getIfAvailable() == null ? new JdbcInbox(outbox) : null;
         }
 
         @Bean

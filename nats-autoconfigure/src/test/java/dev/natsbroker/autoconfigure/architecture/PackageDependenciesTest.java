@@ -98,8 +98,14 @@ class PackageDependenciesTest {
         onlyIn(
                 "org.springframework.transaction..",
                 "client.NatsTransactionConfiguration",
+                "client.BeforeCommitListeners",
+                "client.MissingOutbox",
+                "client.NatsR2dbcOutboxConfiguration",
+                "client.RelayAccess",
+                "client.RelayConnections",
                 "client.NatsOutboxAutoConfiguration");
         onlyIn("org.springframework.boot.sql..", "client.NatsOutboxAutoConfiguration");
+        onlyIn("io.r2dbc..", "client.NatsR2dbcOutboxConfiguration", "client.RelayConnections", "client.JdbcLogin");
         onlyIn("org.springframework.security..", "client.NatsOidcCalloutAutoConfiguration");
         onlyIn(
                 "tools.jackson..",

@@ -151,7 +151,9 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
     private static Inbox inbox(AttributeResolver values, String listener) {
         return values.getBeanFactory().getBeanProvider(Inbox.class).getIfAvailable(() -> {
             throw new IllegalStateException("Listener '" + listener + "' has an inbox, but there is no bean of type "
-                    + Inbox.class.getName() + ": add a DataSource and set nats.outbox.enabled=true");
+                    + Inbox.class.getName() + ": add a DataSource with a JDBC or JPA transaction manager, and set"
+                    + " nats.outbox.enabled=true. An inbox cannot cover R2DBC transactions, also not with block();"
+                    + " with those, remove inbox and make the listener idempotent");
         });
     }
 

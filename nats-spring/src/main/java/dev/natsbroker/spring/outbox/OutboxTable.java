@@ -2,6 +2,8 @@ package dev.natsbroker.spring.outbox;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -22,11 +24,17 @@ final class OutboxTable {
         this.dialect = tables.dialect();
     }
 
+    /** The insert of a {@link NewRow}, with a driver's markers for its six values. */
+    static String insertOf(Tables tables, Supplier<String> marker) {
+        return "INSERT INTO " + tables.outbox()
+                + " (key_hash, ordering_key, subject, headers, payload, bytes, created_at) VALUES ("
+                + String.join(", ", Stream.generate(marker).limit(6).toList()) + ", "
+                + tables.dialect().now() + ")";
+    }
+
     void insert(JdbcTemplate jdbc, NewRow row) {
         jdbc.update(
-                "INSERT INTO " + tables.outbox()
-                        + " (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, " + dialect.now() + ")",
+                insertOf(tables, () -> "?"),
                 row.keyHash(),
                 row.key(),
                 row.subject(),

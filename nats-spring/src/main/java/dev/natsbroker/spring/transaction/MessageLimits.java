@@ -61,6 +61,11 @@ public final class MessageLimits {
         }
     }
 
+    /** Whether a check of this message without a reserve can wait for the first connection. */
+    public boolean canWaitFor(Message message) {
+        return maxPayload == 0 && (long) message.getData().length + headerBytes(message) > DEFAULT_MAX_PAYLOAD;
+    }
+
     private static int headerBytes(Message message) {
         Headers headers = message.getHeaders();
         return headers == null ? 0 : headers.serializedLength();

@@ -1,11 +1,12 @@
 package dev.natsbroker.spring.transaction;
 
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.support.MessageKeys;
-import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Publishes when the current Spring transaction has committed, and not at all if it rolls back. A rollback to a savepoint, as in a
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The caller of the transaction sees no exception, because the transaction has committed. If the process dies between commit and publishing,
  * the messages are lost without a trace.
  *
- * <p>Thread-safe; bound to the transaction of the calling thread. Reactive transactions are not supported.
+ * <p>Thread-safe; bound to the transaction of the calling thread. Reactive transactions need a {@link ReactiveTransactionalPublisher}.
  *
  * @since 0.1.0
  */
@@ -49,6 +50,25 @@ public final class TransactionalPublisher {
         return new TransactionalPublisher(converters, outbox);
     }
 
+    /**
+     * Returns a publisher for an application that also has reactive transactions. It refuses a call without a transaction on its thread, because
+     * that call may stand in a reactive one.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public TransactionalPublisher besideReactiveTransactions() {
+        return new TransactionalPublisher(converters, (key, message) -> {
+            if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+                throw new IllegalTransactionStateException(
+                        "Cannot publish to '" + message.getSubject() + "': the thread"
+                                + " has no transaction, and TransactionalPublisher cannot see a reactive one. Use"
+                                + " ReactiveTransactionalPublisher, or @Transactional with the blocking transaction manager");
+            }
+            outbox.add(key, message);
+        });
+    }
+
     /** Publishes a value to a subject, which orders it unless it is a Spring {@code Message} with a key. */
     public void publish(String subject, @Nullable Object value) {
         publish(subject, value, null);
@@ -62,9 +82,7 @@ public final class TransactionalPublisher {
      * @throws NatsException if the message is too large, or if there is neither a transaction nor an outbox table and publishing fails
      */
     public void publish(String subject, @Nullable Object value, @Nullable Headers headers) {
-        OutboundMessage message = OutboundMessage.to(subject, value, headers, converters);
-        String key = MessageKeys.in(message.headers());
-        outbox.add(key == null ? subject : key, DeferredMessages.of(subject, message.headers(), message.body()));
+        add(KeyedMessage.of(subject, value, headers, converters));
     }
 
     /**
@@ -77,8 +95,10 @@ public final class TransactionalPublisher {
 
     /** The same as {@link #publish(String, Object, Headers)} with a key, which replaces one in the headers. */
     public void publishInOrder(String key, String subject, @Nullable Object value, @Nullable Headers headers) {
-        OutboundMessage message = OutboundMessage.to(subject, value, headers, converters);
-        Headers keyed = new Headers(message.headers()).put(MessageKeys.WIRE_HEADER, MessageKeys.encodeOrHash(key));
-        outbox.add(key, DeferredMessages.of(subject, keyed, message.body()));
+        add(KeyedMessage.withKey(key, subject, value, headers, converters));
+    }
+
+    private void add(KeyedMessage keyed) {
+        outbox.add(keyed.key(), keyed.message());
     }
 }

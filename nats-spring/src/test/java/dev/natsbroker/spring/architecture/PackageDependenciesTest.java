@@ -77,12 +77,27 @@ class PackageDependenciesTest {
 
     @Test
     void shouldUseReactorOnlyInTheReactiveVariantAndBehindItsGuards() {
-        onlyIn("reactor..", "reactive", "listener.AsyncResults$Reactor", "exchange.ExchangeMethod$Reactor");
+        onlyIn(
+                "reactor..",
+                "reactive",
+                "listener.AsyncResults$Reactor",
+                "exchange.ExchangeMethod$Reactor",
+                "transaction.ReactiveOutbox",
+                "transaction.ReactiveTransactionalPublisher",
+                "outbox.R2dbcOutbox",
+                "outbox.R2dbcTransactions",
+                "outbox.DatabaseProbe");
     }
 
     @Test
     void shouldUseReactiveStreamsOnlyWhereReactorIs() {
-        onlyIn("org.reactivestreams..", "reactive", "listener.AsyncResults$Reactor");
+        onlyIn(
+                "org.reactivestreams..",
+                "reactive",
+                "listener.AsyncResults$Reactor",
+                "outbox.R2dbcOutbox",
+                "outbox.R2dbcTransactions",
+                "outbox.DatabaseProbe");
     }
 
     @Test
@@ -114,6 +129,7 @@ class PackageDependenciesTest {
     void shouldUseTransactionsOnlyForTransactionBoundPublishing() {
         onlyIn("org.springframework.transaction..", "transaction", "outbox");
         onlyIn("org.springframework.jdbc..", "outbox");
+        onlyIn("org.springframework.r2dbc..", "outbox.R2dbcOutbox", "outbox.R2dbcTransactions", "outbox.DatabaseProbe");
     }
 
     @Test
