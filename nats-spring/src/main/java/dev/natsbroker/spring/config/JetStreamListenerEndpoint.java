@@ -21,6 +21,8 @@ import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.MessageSignature;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.transaction.Inbox;
+import dev.natsbroker.spring.transaction.ListenerAdvice;
+import dev.natsbroker.spring.transaction.TransactionWatch;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.Assert;
 
@@ -140,12 +143,18 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         ConsumerSettings wanted = consumer(jetStream);
         ListenerSettings how = settings(defaults);
         InboxHandlers once = inbox == null ? null : inboxHandlers(inbox, wanted, how);
+        BeanFactory beans = defaults.beanFactory();
+        if (beans != null && (isBatch() || inbox != null)) {
+            TransactionWatch.connect(beans);
+        }
+        ListenerAdvice.Listener listener =
+                new ListenerAdvice.Listener(getId(), acknowledges(wanted, how), inbox, beans);
         boolean starts = autoStartup(defaults);
         JetStreamListenerContainer container = isBatch()
                 ? new JetStreamListenerContainer(
-                        connection(defaults), wanted, how, starts, batchHandler(defaults, once))
+                        connection(defaults), wanted, how, starts, batchHandler(defaults, listener, once))
                 : new JetStreamListenerContainer(
-                        connection(defaults), wanted, how, starts, handler(defaults, how, once));
+                        connection(defaults), wanted, how, starts, handler(defaults, how, listener, once));
         container.setStreamDefinitions(jetStream.getStreamDefinitions());
         container.setScheduler(jetStream.getScheduler());
         container.setObservation(defaults.getObservation());
@@ -251,11 +260,23 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     private InboxHandlers inboxHandlers(Inbox chosen, ConsumerSettings wanted, ListenerSettings how) {
         requireForInbox(handler == null && batchHandler == null, "a method instead of a handler");
         requireForInbox(
-                wanted.mode() != DeliveryMode.ORDERED
-                        && how.ackMode() != AckMode.NONE
-                        && how.ackMode() != AckMode.MANUAL,
+                acknowledges(wanted, how),
                 "an acknowledgement after the commit: use mode PULL or PUSH, and ack mode AUTO, CONFIRMED or BATCH");
         return new InboxHandlers(chosen, wanted);
+    }
+
+    /** Whether the container acknowledges a message when its handler has returned. */
+    private static boolean acknowledges(ConsumerSettings wanted, ListenerSettings how) {
+        return wanted.mode() != DeliveryMode.ORDERED
+                && how.ackMode() != AckMode.NONE
+                && how.ackMode() != AckMode.MANUAL;
+    }
+
+    private ListenerAdvice adviceOf(ListenerMethod called, ListenerAdvice.Listener listener) {
+        if (inbox != null) {
+            requireTransactional(called);
+        }
+        return ListenerAdvice.of(listener, called.getBean(), called.getMethod());
     }
 
     private void requireTransactional(ListenerMethod called) {
@@ -276,38 +297,31 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     }
 
     private JetStreamMessageHandler handler(
-            NatsListenerContainerFactory defaults, ListenerSettings how, @Nullable InboxHandlers once) {
+            NatsListenerContainerFactory defaults,
+            ListenerSettings how,
+            ListenerAdvice.Listener listener,
+            @Nullable InboxHandlers once) {
         if (handler != null) {
             return handler;
         }
+        JetStreamMethodHandler each = methodHandler(defaults, how);
+        each.setAdvice(called -> adviceOf(called, listener));
+        return once == null ? each : once.wrap(each);
+    }
+
+    private JetStreamMethodHandler methodHandler(NatsListenerContainerFactory defaults, ListenerSettings how) {
         if (listenerClass != null) {
-            return classHandler(listenerClass.selector(subjects, defaults), defaults, how, once);
+            HandlerSelector selector = listenerClass.selector(subjects, defaults);
+            return new JetStreamMethodHandler(
+                    selector, timeout(defaults), subjects, defaults.getConverters(), how, defaults.getObservation());
         }
         ListenerMethod called = listenerMethod(defaults, Ack.class);
-        JetStreamMethodHandler each = new JetStreamMethodHandler(
+        return new JetStreamMethodHandler(
                 called, timeout(defaults), subjects, sendTo, defaults.getConverters(), how, defaults.getObservation());
-        if (once == null) {
-            return each;
-        }
-        requireTransactional(called);
-        return once.wrap(each);
     }
 
-    private JetStreamMessageHandler classHandler(
-            HandlerSelector selector,
-            NatsListenerContainerFactory defaults,
-            ListenerSettings how,
-            @Nullable InboxHandlers once) {
-        JetStreamMethodHandler each = new JetStreamMethodHandler(
-                selector, timeout(defaults), subjects, defaults.getConverters(), how, defaults.getObservation());
-        if (once == null) {
-            return each;
-        }
-        selector.methods().forEach(handlerMethod -> requireTransactional(handlerMethod.method()));
-        return once.wrap(each);
-    }
-
-    private JetStreamBatchHandler batchHandler(NatsListenerContainerFactory defaults, @Nullable InboxHandlers once) {
+    private JetStreamBatchHandler batchHandler(
+            NatsListenerContainerFactory defaults, ListenerAdvice.Listener listener, @Nullable InboxHandlers once) {
         if (batchHandler != null) {
             return batchHandler;
         }
@@ -320,15 +334,12 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                 !takes(called, Sender.class),
                 () -> "Listener '" + getId()
                         + "' takes batches and a Sender, but each message has its own: use Sender.of(message)");
-        JetStreamBatchHandler all = new JetStreamBatchMethodHandler(
+        JetStreamBatchMethodHandler all = new JetStreamBatchMethodHandler(
                 getId(),
                 called,
                 timeout(defaults),
                 BatchElements.of(method(), defaults.getConverters(), defaults.getValidator()));
-        if (once == null) {
-            return all;
-        }
-        requireTransactional(called);
-        return once.wrap(all);
+        all.setAdvice(method -> adviceOf(method, listener));
+        return once == null ? all : once.wrap(all);
     }
 }

@@ -90,6 +90,11 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         this.beanFactory = beanFactory instanceof ConfigurableBeanFactory configurable ? configurable : null;
     }
 
+    @Nullable
+    BeanFactory beanFactory() {
+        return beanFactory;
+    }
+
     /** The connections by name. */
     public NatsConnections getConnections() {
         return connections;

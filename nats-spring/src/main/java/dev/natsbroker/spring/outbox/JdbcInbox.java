@@ -1,18 +1,23 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.transaction.Inbox;
+import dev.natsbroker.spring.transaction.JoiningInbox;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Records handled messages in the table {@code nats_inbox}, and writes results to the outbox in the same database. Thread-safe.
@@ -26,6 +31,7 @@ public final class JdbcInbox implements Inbox {
     private static final int PRUNE_BATCH = 500;
     private static final int COUNTED_ROWS = 10_000;
 
+    private final JoiningInbox joining = new Joining();
     private final JdbcOutbox outbox;
     private final OutboxDatabase database;
     private final Tables tables;
@@ -44,9 +50,7 @@ public final class JdbcInbox implements Inbox {
         PlatformTransactionManager manager = database.transactionManager();
         TransactionStatus status = manager.getTransaction(NEW_TRANSACTION);
         try {
-            Recording recording = new Recording();
-            work.run(recording);
-            recording.requireIntact();
+            joining.inCurrentTransaction(work);
         } catch (Throwable failure) {
             try {
                 manager.rollback(status);
@@ -56,6 +60,13 @@ public final class JdbcInbox implements Inbox {
             throw failure;
         }
         manager.commit(status); // throws if a participant has marked the transaction as rollback-only
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public JoiningInbox joining() {
+        return joining;
     }
 
     /** Number and age of the rows. Above 10,000 the number is the database's estimate, so that a large table is not read. */
@@ -86,6 +97,31 @@ public final class JdbcInbox implements Inbox {
             tables.autoCommit(jdbc -> jdbc.update(delete, ids.toArray()));
         }
         return ids.size() == PRUNE_BATCH;
+    }
+
+    private final class Joining implements JoiningInbox {
+        @Override
+        public void inCurrentTransaction(Work work) throws Exception {
+            Recording recording = new Recording();
+            work.run(recording);
+            recording.requireIntact();
+        }
+
+        @Override
+        public boolean canJoin(PlatformTransactionManager manager) {
+            if (manager.equals(database.transactionManager())) {
+                return true;
+            }
+            try {
+                new TransactionTemplate(manager, NEW_TRANSACTION)
+                        .executeWithoutResult(status -> database.inCurrentTransaction());
+                return true;
+            } catch (IllegalTransactionStateException e) {
+                return false;
+            } catch (CannotCreateTransactionException e) {
+                return true; // it may need a tenant; each record checks again
+            }
+        }
     }
 
     /** Owned by the transaction's thread. */

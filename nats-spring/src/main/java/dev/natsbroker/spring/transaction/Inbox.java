@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.transaction;
 
 import io.nats.client.Message;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which messages a listener has handled, in the same transaction as the listener's own changes, so that each message takes effect
@@ -16,6 +18,16 @@ public interface Inbox {
      * @throws Exception what the work has thrown, or why the transaction could not begin or commit
      */
     void inTransaction(Work work) throws Exception;
+
+    /**
+     * Returns null if this inbox can only record in transactions that it begins.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default @Nullable JoiningInbox joining() {
+        return null;
+    }
 
     /** The handling of one message or batch. */
     @FunctionalInterface

@@ -82,6 +82,7 @@ class PackageDependenciesTest {
                 "reactive",
                 "listener.AsyncResults$Reactor",
                 "exchange.ExchangeMethod$Reactor",
+                "transaction.ReactiveOutcomes$Reactor",
                 "transaction.ReactiveOutbox",
                 "transaction.ReactiveTransactionalPublisher",
                 "outbox.R2dbcOutbox",

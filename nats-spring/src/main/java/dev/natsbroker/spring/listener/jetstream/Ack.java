@@ -10,6 +10,8 @@ import java.util.List;
  * Handle for acknowledging a message, or all messages of a batch, with {@link AckMode#MANUAL}. Only the first call that settles a message
  * takes effect.
  *
+ * <p>In a transaction, {@link #ack} and {@link #ackSync} return at once, and take effect when it commits. After a rollback the message is retried.
+ *
  * <p>Thread-safe, and usable after the handler has returned. The container signals progress only while the handler runs; code that holds the
  * message longer than the ack wait must call {@link #inProgress()}.
  *

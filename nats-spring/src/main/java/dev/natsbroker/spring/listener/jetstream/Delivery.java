@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.client.PackedMessage;
 import dev.natsbroker.spring.core.NatsTimeoutException;
+import dev.natsbroker.spring.transaction.TransactionOutcomes;
 import io.nats.client.Message;
 import io.nats.client.impl.AckType;
 import io.nats.client.support.JsonValue;
@@ -33,9 +34,21 @@ final class Delivery implements Ack {
     private final @Nullable SharedAcks shared;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean settled;
+    private volatile DeferredAck deferred = DeferredAck.NONE;
+
+    /** Whether an ack waits for {@link #releaseAck}. Changed under the lock. */
+    private volatile boolean holdsAck;
 
     /** The time of the delivery or the last progress signal, or when the delay of a nak ends. */
     private volatile long ackWaitBeginsNanos;
+
+    /** An ack that the handler has called in a transaction. */
+    private enum DeferredAck {
+        NONE,
+        WAITING,
+        WAITING_TO_BE_CONFIRMED,
+        ROLLED_BACK
+    }
 
     /**
      * Creates an unsettled delivery.
@@ -78,6 +91,88 @@ final class Delivery implements Ack {
 
     @Override
     public void ack() {
+        if (holdsAck || TransactionOutcomes.isActive()) {
+            ackAfterCommit(List.of(this), false);
+        } else {
+            ackNow();
+        }
+    }
+
+    @Override
+    public void ackSync() {
+        ackAfterCommit(List.of(this), true);
+    }
+
+    /** Acknowledges when the transaction in which the caller runs has committed, and at once if there is none. */
+    static void ackAfterCommit(List<Delivery> deliveries, boolean confirmed) {
+        boolean isInTransaction = TransactionOutcomes.isActive();
+        List<Delivery> own = new ArrayList<>(deliveries.size());
+        for (Delivery delivery : deliveries) {
+            if (delivery.beginAck(isInTransaction, confirmed)) {
+                own.add(delivery);
+            }
+        }
+        if (isInTransaction) {
+            TransactionOutcomes.onCompletion(committed -> endDeferredAcks(own, committed, confirmed));
+        } else {
+            ackTogether(own, confirmed);
+        }
+    }
+
+    /** Returns whether it is the caller who sends the ack. */
+    private boolean beginAck(boolean isInTransaction, boolean confirmed) {
+        lock.lock();
+        try {
+            if (isSettled()) {
+                return false;
+            }
+            if (isInTransaction || holdsAck) {
+                deferred = confirmed ? DeferredAck.WAITING_TO_BE_CONFIRMED : DeferredAck.WAITING;
+            }
+            return !holdsAck;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static void endDeferredAcks(List<Delivery> deliveries, boolean committed, boolean confirmed) {
+        for (Delivery delivery : deliveries) {
+            delivery.deferred = committed ? DeferredAck.NONE : DeferredAck.ROLLED_BACK;
+        }
+        if (committed) {
+            ackTogether(deliveries, confirmed);
+        }
+    }
+
+    /** Defers an ack from any thread until {@link #releaseAck}. */
+    void holdAck() {
+        holdsAck = true;
+    }
+
+    /** Sends or drops the ack that was called since {@link #holdAck}. */
+    void releaseAck(boolean committed) {
+        lock.lock();
+        try {
+            holdsAck = false;
+        } finally {
+            lock.unlock();
+        }
+        if (awaitsCommit()) {
+            endDeferredAcks(List.of(this), committed, deferred == DeferredAck.WAITING_TO_BE_CONFIRMED);
+        }
+    }
+
+    private boolean awaitsCommit() {
+        DeferredAck now = deferred;
+        return now == DeferredAck.WAITING || now == DeferredAck.WAITING_TO_BE_CONFIRMED;
+    }
+
+    /** Whether the handler's ack was rolled back with its transaction, and nothing has settled the message since. */
+    boolean isAckRolledBack() {
+        return deferred == DeferredAck.ROLLED_BACK && !settled;
+    }
+
+    private void ackNow() {
         if (shared instanceof AckFloor) {
             ackTogether(List.of(this), false);
         } else if (!settled) {
@@ -85,8 +180,7 @@ final class Delivery implements Ack {
         }
     }
 
-    @Override
-    public void ackSync() {
+    private void confirmNow() {
         if (shared instanceof AckFloor) {
             ackTogether(List.of(this), true);
             return;
@@ -126,9 +220,9 @@ final class Delivery implements Ack {
     static void ackTogether(List<Delivery> deliveries, boolean confirmed) {
         for (Delivery delivery : deliveries) {
             if (!delivery.sharesAcks() && confirmed) {
-                delivery.ackSync();
+                delivery.confirmNow();
             } else if (!delivery.sharesAcks()) {
-                delivery.ack();
+                delivery.ackNow();
             }
         }
         List<Delivery> claimed = new ArrayList<>(deliveries.size());
@@ -240,7 +334,7 @@ final class Delivery implements Ack {
     private void settle(LongAdder counter, Runnable signal) {
         lock.lock();
         try {
-            if (!settled) {
+            if (!isSettled()) {
                 if (settings.acknowledged()) {
                     signal.run();
                     counter.increment();
@@ -297,6 +391,11 @@ final class Delivery implements Ack {
 
     @Override
     public boolean isSettled() {
+        return settled || awaitsCommit();
+    }
+
+    /** Whether it is settled whatever becomes of a transaction. */
+    boolean isAnswered() {
         return settled;
     }
 

@@ -5,6 +5,14 @@ import java.util.List;
 
 /** Acknowledges all deliveries of a batch. Thread-safe. */
 record DeliveryBatch(List<Delivery> deliveries) implements Ack {
+    /** The deliveries that a handle settles; none if it is not a container's. */
+    static List<Delivery> deliveriesOf(Ack ack) {
+        if (ack instanceof Delivery one) {
+            return List.of(one);
+        }
+        return ack instanceof DeliveryBatch batch ? batch.deliveries : List.of();
+    }
+
     /** Returns a handle for the deliveries at the given indexes. */
     DeliveryBatch of(List<Integer> indexes) {
         return new DeliveryBatch(indexes.stream().map(deliveries::get).toList());
@@ -12,12 +20,12 @@ record DeliveryBatch(List<Delivery> deliveries) implements Ack {
 
     @Override
     public void ack() {
-        Delivery.ackTogether(deliveries, false);
+        Delivery.ackAfterCommit(deliveries, false);
     }
 
     @Override
     public void ackSync() {
-        Delivery.ackTogether(deliveries, true);
+        Delivery.ackAfterCommit(deliveries, true);
     }
 
     @Override

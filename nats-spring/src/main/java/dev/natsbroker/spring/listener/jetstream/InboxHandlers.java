@@ -3,16 +3,14 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.transaction.Inbox;
+import dev.natsbroker.spring.transaction.InboxEntry;
+import dev.natsbroker.spring.transaction.ListenerAdvice;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsMessage;
 import io.nats.client.support.NatsJetStreamConstants;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
+import java.util.function.BiConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class InboxHandlers {
-    private interface Handler {
-        /** @param fresh the indexes of the messages that are no repeats; not empty */
-        void handle(List<Integer> fresh, Inbox.Transaction transaction) throws Exception;
-    }
-
     private final Inbox inbox;
     private final String consumer;
     private final @Nullable Integer orderByToken;
@@ -44,20 +37,25 @@ public final class InboxHandlers {
 
     /** Wraps a method, whose results go to the outbox in the same transaction. */
     public JetStreamMessageHandler wrap(JetStreamMethodHandler method) {
-        return (message, ack) -> handleOnce(List.of(message), List.of(0), (fresh, transaction) -> {
-            for (Result result : method.invoke(message, ack)) {
-                if (!result.headers()
-                        .containsKey(NatsJetStreamConstants.MSG_ID_HDR)) { // a replay must give the same id
-                    result.headers()
-                            .put(
-                                    NatsJetStreamConstants.MSG_ID_HDR,
-                                    ListenerMessageIds.ofResult(message.metaData(), result.target()));
-                }
-                transaction.publish(
-                        keyOf(message, result),
-                        new NatsMessage(result.subject(), null, result.headers(), result.payload()));
-            }
-        });
+        return (message, ack) -> {
+            JetStreamMethodHandler.Selected selected = method.select(message);
+            InboxEntry entry = entryOf(
+                    List.of(message),
+                    (transaction, value) ->
+                            selected.results(value).forEach(result -> publish(transaction, message, result)));
+            handleOnce(entry, () -> selected.invoke(ack, entry));
+        };
+    }
+
+    private void publish(Inbox.Transaction transaction, Message source, Result result) {
+        if (!result.headers().containsKey(NatsJetStreamConstants.MSG_ID_HDR)) { // a replay must give the same id
+            result.headers()
+                    .put(
+                            NatsJetStreamConstants.MSG_ID_HDR,
+                            ListenerMessageIds.ofResult(source.metaData(), result.target()));
+        }
+        transaction.publish(
+                keyOf(source, result), new NatsMessage(result.subject(), null, result.headers(), result.payload()));
     }
 
     /** Results keep the order that their messages have. */
@@ -70,72 +68,45 @@ public final class InboxHandlers {
                 : consumer + "." + source.getSubject().split("\\.", -1)[orderByToken - 1];
     }
 
-    /** Wraps a batch handler. A message that fails rolls back the whole transaction, so the others are handled again without it. */
+    /** Wraps a batch handler. A repeat or a failure rolls back the whole transaction, so the container passes the other messages again. */
     public JetStreamBatchHandler wrap(JetStreamBatchHandler batch) {
         return (messages, ack) -> {
-            Map<Integer, Throwable> failures = new TreeMap<>();
-            List<Integer> left =
-                    new ArrayList<>(IntStream.range(0, messages.size()).boxed().toList());
-            while (!left.isEmpty() && !commits(batch, messages, left, ack, failures)) {
-                left.removeAll(failures.keySet());
-            }
-            if (!failures.isEmpty()) {
-                throw new BatchFailureException(failures);
+            InboxEntry entry = entryOf(messages, (transaction, value) -> {});
+            handleOnce(entry, () -> invoke(batch, messages, ack, entry));
+            if (!entry.repeats().isEmpty()) {
+                throw new RepeatedMessagesException(entry.repeats());
             }
         };
     }
 
-    /** Returns false after it has added at least one of {@code left} to the failures. */
-    private boolean commits(
-            JetStreamBatchHandler batch,
-            List<Message> messages,
-            List<Integer> left,
-            Ack ack,
-            Map<Integer, Throwable> failures)
-            throws InterruptedException {
-        List<Integer> called = new ArrayList<>();
-        try {
-            handleOnce(messages, left, (fresh, transaction) -> {
-                called.addAll(fresh);
-                batch.onMessages(fresh.stream().map(messages::get).toList(), Ack.ofSome(ack, fresh));
-            });
-            return true;
-        } catch (InterruptedException e) {
-            throw e;
-        } catch (BatchFailureException e) {
-            e.getFailures().forEach((index, cause) -> failures.put(called.get(index), cause));
-        } catch (Exception e) {
-            left.forEach(index -> failures.put(index, e));
+    private static void invoke(JetStreamBatchHandler batch, List<Message> messages, Ack ack, InboxEntry entry)
+            throws Exception {
+        if (batch instanceof JetStreamBatchMethodHandler method) {
+            method.invoke(messages, ack, entry);
+            return;
         }
-        return false;
+        ListenerAdvice.NONE.call(
+                () -> {
+                    batch.onMessages(messages, ack);
+                    return null;
+                },
+                entry);
+    }
+
+    private InboxEntry entryOf(List<Message> messages, BiConsumer<Inbox.Transaction, Object> results) {
+        List<String> ids = messages.stream().map(InboxHandlers::identityOf).toList();
+        return new InboxEntry(inbox, consumer, ids, results, BatchFailureException.class::isInstance);
     }
 
     /** An outage of the database uses up no attempts. A failed commit does, because the handler's changes may be its cause. */
-    private void handleOnce(List<Message> messages, List<Integer> indexes, Handler handler) throws Exception {
-        AtomicBoolean isCalled = new AtomicBoolean();
+    private void handleOnce(InboxEntry entry, ListenerObserver.Call call) throws Exception {
         try {
-            inbox.inTransaction(transaction -> {
-                List<Integer> fresh = record(messages, indexes, transaction);
-                if (!fresh.isEmpty()) {
-                    isCalled.set(true);
-                    handler.handle(fresh, transaction);
-                }
-            });
+            call.run();
         } catch (RuntimeException e) {
-            throw isCalled.get()
-                    ? e
-                    : new RetryLaterException("The inbox of '" + consumer + "' is not available: " + e.getMessage(), e);
+            throw entry.isUnavailable()
+                    ? new RetryLaterException("The inbox of '" + consumer + "' is not available: " + e.getMessage(), e)
+                    : e;
         }
-    }
-
-    private List<Integer> record(List<Message> messages, List<Integer> indexes, Inbox.Transaction transaction) {
-        List<Integer> fresh = new ArrayList<>();
-        for (int index : indexes) {
-            if (transaction.record(consumer, identityOf(messages.get(index)))) {
-                fresh.add(index);
-            }
-        }
-        return fresh;
     }
 
     /** The prefixes keep a publisher from choosing the position of another message as its id. */

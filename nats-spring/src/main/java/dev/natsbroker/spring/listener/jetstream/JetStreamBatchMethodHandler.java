@@ -1,30 +1,29 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.NatsHeaders;
-import dev.natsbroker.spring.listener.AsyncResults;
-import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
+import dev.natsbroker.spring.transaction.InboxEntry;
+import dev.natsbroker.spring.transaction.ListenerAdvice;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Invokes a method for each batch with the messages that can be converted; the others fail individually without blocking the batch. Thread-safe.
+ * Invokes a method for each batch. Messages that cannot be converted fail individually, and the container then passes the others. Thread-safe.
  *
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
 public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler {
-    private final ListenerInvoker invoker;
+    private final AwaitedMethod method;
     private final ElementReader reader;
 
     /** Converts messages to elements of the method's list argument. Thread-safe. */
@@ -48,63 +47,37 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
     public JetStreamBatchMethodHandler(
             String listenerId, ListenerMethod method, @Nullable Duration timeout, ElementReader reader) {
         this.reader = reader;
-        this.invoker = new ListenerInvoker(
-                listenerId,
-                message -> {
-                    Batch batch = (Batch) message;
-                    return method.invoke(batch, batch.elements, batch.ack);
-                },
-                timeout,
-                false);
+        this.method = new AwaitedMethod(listenerId, method, timeout, message -> {
+            Batch batch = (Batch) message;
+            return method.invoke(batch, batch.elements, batch.ack);
+        });
+    }
+
+    /** Sets where to find the advice around the method; call it before the listener starts. */
+    public void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
+        method.setAdvice(source);
     }
 
     @Override
     public void onMessages(List<Message> messages, Ack ack) throws Exception {
+        invoke(messages, ack, null);
+    }
+
+    /** @param entry what to record in the method's transaction; null without an inbox */
+    void invoke(List<Message> messages, Ack ack, @Nullable InboxEntry entry) throws Exception {
         Map<Integer, Throwable> failures = new TreeMap<>();
         List<@Nullable Object> elements = new ArrayList<>();
-        List<Integer> indexes = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {
             try {
                 elements.add(reader.read(messages.get(i)));
-                indexes.add(i);
             } catch (InvalidMessageException e) {
                 failures.put(i, e);
             }
         }
-        if (!elements.isEmpty()) {
-            Ack readable = failures.isEmpty() ? ack : Ack.ofSome(ack, indexes);
-            call(new Batch(messages.get(indexes.get(0)), elements, readable), indexes, failures);
-        }
         if (!failures.isEmpty()) {
-            throw new BatchFailureException(failures);
+            throw BatchFailureException.beforeHandling(failures);
         }
-    }
-
-    private void call(Batch batch, List<Integer> indexes, Map<Integer, Throwable> failures) throws Exception {
-        try {
-            Object result = invoker.invoke(batch);
-            if (result instanceof CompletionStage<?> stage) {
-                await(stage);
-            }
-        } catch (InterruptedException e) {
-            throw e;
-        } catch (Throwable e) {
-            Throwable failure = e instanceof ExecutionException ? AsyncResults.unwrap(e) : e;
-            if (failure instanceof BatchFailureException partly) {
-                partly.getFailures().forEach((index, cause) -> failures.put(indexes.get(index), cause));
-            } else {
-                indexes.forEach(index -> failures.put(index, failure));
-            }
-        }
-    }
-
-    private static void await(CompletionStage<?> stage) throws InterruptedException, ExecutionException {
-        try {
-            stage.toCompletableFuture().get();
-        } catch (InterruptedException e) {
-            AsyncResults.cancel(stage);
-            throw e;
-        }
+        method.call(new Batch(messages.get(0), elements, ack), ack, entry);
     }
 
     /** A batch as a Spring message for handler methods; it has the headers common to all elements. */

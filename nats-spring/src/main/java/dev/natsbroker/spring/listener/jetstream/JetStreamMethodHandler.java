@@ -1,7 +1,5 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.listener.AsyncResults;
-import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
@@ -9,6 +7,8 @@ import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import dev.natsbroker.spring.transaction.InboxEntry;
+import dev.natsbroker.spring.transaction.ListenerAdvice;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.impl.Headers;
@@ -17,8 +17,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +34,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private static final Logger log = LoggerFactory.getLogger(JetStreamMethodHandler.class);
 
     private final Function<Message, Call> calls;
+    private final List<Call> allCalls;
     private final PayloadConverters converters;
     private final ResultPublisher results;
 
@@ -68,6 +67,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             ListenerObservation observation) {
         Call call = new Call(method, timeout, patterns, sendTo, settings);
         this.calls = message -> call;
+        this.allCalls = List.of(call);
         this.converters = converters;
         this.results = new ResultPublisher(settings, observation);
     }
@@ -85,8 +85,14 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             all.put(each, new Call(each.method(), timeout, each.patterns(patterns), each.sendTo(), settings));
         }
         this.calls = message -> Objects.requireNonNull(all.get(selector.select(message)));
+        this.allCalls = List.copyOf(all.values());
         this.converters = converters;
         this.results = new ResultPublisher(settings, observation);
+    }
+
+    /** Sets where to find the advice around each method; call it before the listener starts. */
+    public void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
+        allCalls.forEach(call -> call.method.setAdvice(source));
     }
 
     /** Called before the consumer's first message. */
@@ -96,26 +102,48 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
 
     @Override
     public void onMessage(Message message, Ack ack) throws Exception {
-        for (Result result : invoke(message, ack)) {
-            results.publish(message, result);
+        Call call = calls.apply(message);
+        Object value = call.invoke(message, ack, null);
+        if (value != null) {
+            for (Result result : resultsOf(call, message, value)) {
+                results.publish(message, result);
+            }
         }
     }
 
-    /** Invokes the method, and leaves its results to the caller. */
-    List<Result> invoke(Message message, Ack ack) throws Exception {
-        Call call = calls.apply(message);
-        Object value = await(call.invoke(message, ack));
-        if (value == null) {
-            return List.of();
+    /** The method for one message, with the results of its values. */
+    Selected select(Message message) {
+        return new Selected(calls.apply(message), message);
+    }
+
+    /** A message and its method, for a caller that writes the results itself. */
+    final class Selected {
+        private final Call call;
+        private final Message message;
+
+        private Selected(Call call, Message message) {
+            this.call = call;
+            this.message = message;
         }
+
+        void invoke(Ack ack, InboxEntry entry) throws Exception {
+            call.invoke(message, ack, entry);
+        }
+
+        List<Result> results(Object value) {
+            return resultsOf(call, message, value);
+        }
+    }
+
+    private List<Result> resultsOf(Call call, Message message, Object value) {
         if (call.sendTo.isEmpty()) {
             log.debug("The value returned for a message on '{}' is discarded: no @SendTo", message.getSubject());
             return List.of();
         }
-        return resultsOf(call, message, OutboundMessage.of(value, null, converters));
+        return resultsForTargets(call, message, OutboundMessage.of(value, null, converters));
     }
 
-    private static List<Result> resultsOf(Call call, Message source, OutboundMessage value) {
+    private static List<Result> resultsForTargets(Call call, Message source, OutboundMessage value) {
         PublishInstructions.removeCopied(value.headers(), source.getHeaders());
         List<Result> all = new ArrayList<>();
         for (SubjectPattern target : call.sendTo) {
@@ -126,29 +154,11 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         return all;
     }
 
-    private static @Nullable Object await(@Nullable Object result) throws Exception {
-        if (!(result instanceof CompletionStage<?> stage)) {
-            return result;
-        }
-        try {
-            return stage.toCompletableFuture().get();
-        } catch (InterruptedException e) {
-            AsyncResults.cancel(stage);
-            throw e;
-        } catch (ExecutionException e) {
-            Throwable cause = AsyncResults.unwrap(e);
-            if (cause instanceof Error error) {
-                throw error;
-            }
-            throw cause instanceof Exception exception ? exception : e;
-        }
-    }
-
     /** A method, with the subjects of its messages and of its results. */
     private static final class Call {
         private final List<SubjectPattern> patterns;
         private final List<SubjectPattern> sendTo;
-        private final ListenerInvoker invoker;
+        private final AwaitedMethod method;
 
         Call(
                 ListenerMethod method,
@@ -159,16 +169,16 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             this.patterns =
                     patterns.stream().filter(SubjectPattern::hasVariables).toList();
             this.sendTo = sendTo;
-            this.invoker = new ListenerInvoker(
+            this.method = new AwaitedMethod(
                     settings.id(),
-                    message -> method.invoke(message, ((JetStreamInboundMessage) message).ack()),
+                    method,
                     timeout,
-                    false);
+                    message -> method.invoke(message, ((JetStreamInboundMessage) message).ack()));
         }
 
         @Nullable
-        Object invoke(Message message, Ack ack) throws Exception {
-            return invoker.invoke(new JetStreamInboundMessage(message, patternOf(message), ack));
+        Object invoke(Message message, Ack ack, @Nullable InboxEntry entry) throws Exception {
+            return method.call(new JetStreamInboundMessage(message, patternOf(message), ack), ack, entry);
         }
 
         String subjectOf(SubjectPattern target, Message source) {

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.transaction.RolledBackException;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
 import java.util.ArrayList;
@@ -245,9 +246,8 @@ final class Worker implements Runnable {
 
     private void call(List<Delivery> deliveries, JetStreamBatchHandler batch) {
         deliveries.forEach(delivery -> counters.countReceived());
-        List<Message> messages = deliveries.stream().map(Delivery::message).toList();
-        ListenerObserver.Call call = () -> batch.onMessages(messages, new DeliveryBatch(deliveries));
-        if (observer.observe(messages.get(0), call, e -> batchFailed(deliveries, e))) {
+        BatchRun run = new BatchRun(batch, new DeliveryBatch(deliveries), listener::isStopping);
+        if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
             deliveries.forEach(this::succeeded);
         }
     }
@@ -272,6 +272,10 @@ final class Worker implements Runnable {
     }
 
     private void succeeded(Delivery delivery) {
+        if (delivery.isAckRolledBack()) {
+            failed(delivery, new RolledBackException(settings.id()));
+            return;
+        }
         counters.countProcessed();
         failures.succeeded(delivery);
         switch (settings.ackMode()) {

@@ -3,11 +3,8 @@ package dev.natsbroker.spring.cloud.stream.inbound;
 import dev.natsbroker.spring.cloud.stream.converter.UnreadableFormatException;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.springframework.cloud.function.context.config.MessageConverterHelper;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConversionException;
@@ -38,49 +35,27 @@ public final class UnreadableElements implements MessageConverterHelper {
     }
 
     /**
-     * Sends a batch without its unreadable messages.
+     * Sends a batch, and rethrows what the function threw.
      *
-     * @throws BatchFailureException if there are any
+     * @throws BatchFailureException if a message is unreadable; the container then passes the others again
      */
-    static void send(List<io.nats.client.Message> batch, Ack ack, InboundMessages messages, ChannelSender channel) {
-        List<Integer> readable =
-                new ArrayList<>(IntStream.range(0, batch.size()).boxed().toList());
-        Map<Integer, Throwable> failures = new TreeMap<>();
-        while (!readable.isEmpty()) {
-            Conversion conversion = new Conversion();
-            try {
-                channel.send(messages.ofBatch(
-                        readable.stream().map(batch::get).toList(),
-                        Ack.ofSome(ack, readable),
-                        Map.of(HEADER, conversion)));
-                break;
-            } catch (Exception e) {
-                Integer index =
-                        e instanceof UnreadableFormatException format ? batch.indexOf(format.getUnreadable()) : null;
-                if (index != null && readable.remove(index)) {
-                    failures.put(index, e);
-                    continue;
-                }
-                if (conversion.failedAt < 0) {
-                    noteFailure(e, readable, failures);
-                    break;
-                }
-                failures.put(
-                        readable.remove(conversion.failedAt),
-                        new MessageConversionException(
-                                "The payload cannot be converted to the type of the function's elements"));
+    static void send(List<io.nats.client.Message> batch, Ack ack, InboundMessages messages, ChannelSender channel)
+            throws Exception {
+        Conversion conversion = new Conversion();
+        try {
+            channel.send(messages.ofBatch(batch, ack, Map.of(HEADER, conversion)));
+        } catch (Exception e) {
+            int index = e instanceof UnreadableFormatException format ? batch.indexOf(format.getUnreadable()) : -1;
+            if (index >= 0) {
+                throw BatchFailureException.beforeHandling(Map.of(index, e));
             }
-        }
-        if (!failures.isEmpty()) {
-            throw new BatchFailureException(failures);
-        }
-    }
-
-    private static void noteFailure(Exception failure, List<Integer> sent, Map<Integer, Throwable> failures) {
-        if (failure instanceof BatchFailureException partly) {
-            partly.getFailures().forEach((index, cause) -> failures.put(sent.get(index), cause));
-        } else {
-            sent.forEach(index -> failures.put(index, failure));
+            if (conversion.failedAt >= 0) {
+                throw BatchFailureException.beforeHandling(Map.of(
+                        conversion.failedAt,
+                        new MessageConversionException(
+                                "The payload cannot be converted to the type of the function's elements")));
+            }
+            throw e;
         }
     }
 }

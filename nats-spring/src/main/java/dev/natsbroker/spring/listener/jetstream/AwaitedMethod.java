@@ -1,0 +1,122 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import dev.natsbroker.spring.listener.AsyncResults;
+import dev.natsbroker.spring.listener.ListenerHandler;
+import dev.natsbroker.spring.listener.ListenerInvoker;
+import dev.natsbroker.spring.listener.ListenerTimeoutException;
+import dev.natsbroker.spring.listener.method.ListenerMessage;
+import dev.natsbroker.spring.listener.method.ListenerMethod;
+import dev.natsbroker.spring.transaction.InboxEntry;
+import dev.natsbroker.spring.transaction.ListenerAdvice;
+import dev.natsbroker.spring.transaction.RolledBackException;
+import dev.natsbroker.spring.transaction.TransactionWatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Calls a listener's method, and returns when its work is done and its transaction has committed. Thread-safe once the listener has started. */
+final class AwaitedMethod {
+    private final String listenerId;
+    private final ListenerMethod method;
+    private final @Nullable Duration timeout;
+    private final ListenerInvoker invoker;
+    private ListenerAdvice advice = ListenerAdvice.NONE;
+    private boolean holdsAcks;
+
+    /** @param invocation invokes {@code method} with its arguments */
+    AwaitedMethod(String listenerId, ListenerMethod method, @Nullable Duration timeout, ListenerHandler invocation) {
+        this.listenerId = listenerId;
+        this.method = method;
+        this.timeout = timeout;
+        this.invoker =
+                new ListenerInvoker(listenerId, message -> awaitIfPlain(invocation.handle(message)), timeout, false);
+    }
+
+    void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
+        advice = source.apply(method);
+        holdsAcks = advice.beginsTransaction() && method.isAsynchronous();
+    }
+
+    /** @param entry what to record in the method's transaction; null without an inbox */
+    @Nullable
+    Object call(ListenerMessage message, Ack ack, @Nullable InboxEntry entry) throws Exception {
+        if (entry == null && !advice.isInProxy()) {
+            return invoke(message);
+        }
+        // A reactive transaction is bound to no thread, so an Ack cannot find it by itself.
+        List<Delivery> held = holdsAcks ? DeliveryBatch.deliveriesOf(ack) : List.of();
+        held.forEach(Delivery::holdAck);
+        boolean committed = false;
+        try {
+            Object result = advice.call(() -> invokeInTime(message, entry), entry);
+            committed = true;
+            return result;
+        } catch (RolledBackException e) {
+            if (held.isEmpty() ? ack.isSettled() : held.stream().allMatch(Delivery::isAnswered)) {
+                return null; // the method has decided with nak or term
+            }
+            throw e;
+        } finally {
+            for (Delivery delivery : held) {
+                delivery.releaseAck(committed);
+            }
+        }
+    }
+
+    /** A method that returns early because the timeout has interrupted it must not be recorded as done. */
+    private @Nullable Object invokeInTime(ListenerMessage message, @Nullable InboxEntry entry) throws Exception {
+        Duration limit = timeout;
+        if (entry != null && limit != null) {
+            long started = System.nanoTime();
+            entry.setCheck(() -> {
+                if (System.nanoTime() - started >= limit.toNanos()) {
+                    throw new ListenerTimeoutException(listenerId, limit);
+                }
+            });
+        }
+        return invoke(message);
+    }
+
+    private @Nullable Object invoke(ListenerMessage message) throws Exception {
+        Object result = invoker.invoke(message);
+        if (!(result instanceof CompletionStage<?> stage)) {
+            return result;
+        }
+        try {
+            return await(stage.toCompletableFuture());
+        } catch (InterruptedException e) {
+            AsyncResults.cancel(stage);
+            throw e;
+        }
+    }
+
+    /** A plain future has no callbacks, so it is awaited where the timeout interrupts the thread. */
+    private static @Nullable Object awaitIfPlain(@Nullable Object result) throws Exception {
+        if (!(result instanceof Future<?> future) || result instanceof CompletionStage) {
+            return result;
+        }
+        try {
+            return await(future);
+        } catch (InterruptedException e) {
+            future.cancel(true);
+            throw e;
+        }
+    }
+
+    private static @Nullable Object await(Future<?> future) throws Exception {
+        TransactionWatch.noteAsynchronous();
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            Throwable cause = AsyncResults.unwrap(e);
+            if (cause instanceof Error error) {
+                throw error;
+            }
+            throw cause instanceof Exception exception ? exception : e;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import dev.natsbroker.spring.listener.ListenerTimeoutException;
+import dev.natsbroker.spring.transaction.DatabaseFailures;
+import dev.natsbroker.spring.transaction.TransactionWatch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Calls a handler until each message of one batch has succeeded or failed. Without a rollback that is one call. After a rollback the handler
+ * gets the messages again that it has not named as failed; if it has named none, it gets each half, down to the single messages that fail.
+ *
+ * <p>Owned by the worker's thread.
+ */
+final class BatchRun {
+    /** If this many messages fail alone before anything succeeds, the cause is probably not in the messages. */
+    private static final int SUSPICIOUS_FAILURES = 4;
+
+    private static final List<Class<? extends Throwable>> UNRELATED_TO_MESSAGES = List.of(
+            RetryLaterException.class,
+            ListenerTimeoutException.class,
+            InterruptedException.class,
+            VirtualMachineError.class);
+
+    private final JetStreamBatchHandler handler;
+    private final DeliveryBatch batch;
+    private final BooleanSupplier isStopping;
+
+    /** The parts that are still to be handled, as indexes, in the order of the stream. */
+    private final Deque<List<Integer>> parts = new ArrayDeque<>();
+
+    /** Failed parts that are divided only if another part succeeds. */
+    private final List<List<Integer>> undivided = new ArrayList<>();
+
+    private final Map<Integer, Throwable> failures = new TreeMap<>();
+    private int failedAlone;
+    private boolean hasSucceeded;
+
+    BatchRun(JetStreamBatchHandler handler, DeliveryBatch batch, BooleanSupplier isStopping) {
+        this.handler = handler;
+        this.batch = batch;
+        this.isStopping = isStopping;
+    }
+
+    /** @throws BatchFailureException with the messages that have failed, unless one exception has failed them all */
+    void run() throws Exception {
+        call(IntStream.range(0, batch.deliveries().size()).boxed().toList());
+        while (!parts.isEmpty()) {
+            List<Integer> unsettled = parts.removeFirst().stream()
+                    .filter(index -> !batch.deliveries().get(index).isSettled())
+                    .toList();
+            if (!unsettled.isEmpty()) {
+                call(unsettled);
+            }
+        }
+        if (failures.size() == batch.deliveries().size()
+                && Set.copyOf(failures.values()).size() == 1
+                && failures.get(0) instanceof Exception common
+                && !(common instanceof BatchFailureException)) {
+            throw common;
+        }
+        if (!failures.isEmpty()) {
+            throw new BatchFailureException(failures);
+        }
+    }
+
+    private void call(List<Integer> part) {
+        DeliveryBatch some = batch.of(part);
+        TransactionWatch transactions = TransactionWatch.open();
+        try (transactions) {
+            handler.onMessages(some.deliveries().stream().map(Delivery::message).toList(), some);
+            succeeded();
+        } catch (RepeatedMessagesException e) {
+            repeatWithout(part, e.indexes());
+        } catch (BatchFailureException e) {
+            failedInPart(part, e, e.leavesOthersUnhandled() || transactions.isRolledBack());
+        } catch (Throwable e) { // including errors: the parts that have committed must be acknowledged
+            failedAsWhole(part, e, transactions.isRolledBack());
+        }
+        if (isStopping.getAsBoolean()) {
+            failRest(new InterruptedException("The listener is stopping"));
+        }
+    }
+
+    private void succeeded() {
+        hasSucceeded = true;
+        for (int i = undivided.size() - 1; i >= 0; i--) {
+            undivided.get(i).forEach(failures::remove);
+            divide(undivided.get(i));
+        }
+        undivided.clear();
+    }
+
+    private void failedInPart(List<Integer> part, BatchFailureException failure, boolean areOthersUnhandled) {
+        Map<Integer, Throwable> named = failure.getFailures();
+        if (named.isEmpty() || named.keySet().stream().anyMatch(index -> index < 0 || index >= part.size())) {
+            fail(
+                    part,
+                    new IllegalArgumentException(
+                            "A batch of " + part.size() + " messages has no indexes " + named.keySet(), failure));
+            return;
+        }
+        named.forEach((index, cause) -> failures.put(part.get(index), cause));
+        if (areOthersUnhandled) {
+            repeatWithout(part, named.keySet());
+        }
+    }
+
+    private void repeatWithout(List<Integer> part, Collection<Integer> positions) {
+        parts.addFirst(IntStream.range(0, part.size())
+                .filter(position -> !positions.contains(position))
+                .mapToObj(part::get)
+                .toList());
+    }
+
+    private void failedAsWhole(List<Integer> part, Throwable failure, boolean isRolledBack) {
+        if (TerminalFailures.contains(UNRELATED_TO_MESSAGES, failure) || DatabaseFailures.isOutage(failure)) {
+            fail(part, failure);
+            failRest(failure);
+        } else if (!isRolledBack || part.size() == 1) {
+            fail(part, failure);
+            failedAlone++;
+        } else if (hasSucceeded || failedAlone < SUSPICIOUS_FAILURES || DatabaseFailures.isBadData(failure)) {
+            divide(part);
+        } else {
+            fail(part, failure);
+            undivided.add(part);
+        }
+    }
+
+    private void divide(List<Integer> part) {
+        int half = part.size() / 2;
+        parts.addFirst(part.subList(half, part.size()));
+        parts.addFirst(part.subList(0, half));
+    }
+
+    private void fail(List<Integer> part, Throwable failure) {
+        part.forEach(index -> failures.put(index, failure));
+    }
+
+    private void failRest(Throwable failure) {
+        parts.forEach(part -> fail(part, failure));
+        parts.clear();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.natsbroker.spring.transaction;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one call of a listener writes to its inbox, and how far the last attempt has come. Used by one thread at a time.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public final class InboxEntry {
+    private final Inbox inbox;
+    private final String consumer;
+    private final List<String> messageIds;
+    private final BiConsumer<Inbox.Transaction, Object> results;
+    private final Predicate<Throwable> namesFailedMessages;
+    private final List<Integer> repeats = new ArrayList<>();
+    private boolean isUnavailable;
+    private Runnable afterMethod = () -> {};
+
+    /**
+     * Creates the entry of a message or a batch.
+     *
+     * @param results writes what the method has returned
+     * @param namesFailedMessages whether an exception asks for another attempt at messages of a batch
+     */
+    public InboxEntry(
+            Inbox inbox,
+            String consumer,
+            List<String> messageIds,
+            BiConsumer<Inbox.Transaction, Object> results,
+            Predicate<Throwable> namesFailedMessages) {
+        this.inbox = inbox;
+        this.consumer = consumer;
+        this.messageIds = messageIds;
+        this.results = results;
+        this.namesFailedMessages = namesFailedMessages;
+    }
+
+    /** The indexes of the messages that were recorded before. If there is one, the method was not called, and nothing was recorded. */
+    public List<Integer> repeats() {
+        return repeats;
+    }
+
+    /** Whether the transaction could not begin, or the messages could not be recorded. */
+    public boolean isUnavailable() {
+        return isUnavailable;
+    }
+
+    /** Sets a check that runs when the method has returned, and prevents the commit if it throws. */
+    public void setCheck(Runnable check) {
+        afterMethod = check;
+    }
+
+    Inbox inbox() {
+        return inbox;
+    }
+
+    /** Whether a commit after {@code failure} would record messages that are still to be handled. */
+    boolean isLeftIncompleteBy(Throwable failure) {
+        return messageIds.size() > 1 || namesFailedMessages.test(failure);
+    }
+
+    /** Called before each transaction. */
+    void begin() {
+        repeats.clear();
+        isUnavailable = true;
+    }
+
+    /** @throws Repeat if a message was recorded before */
+    void record(Inbox.Transaction transaction) {
+        for (int i = 0; i < messageIds.size(); i++) {
+            if (!transaction.record(consumer, messageIds.get(i))) {
+                repeats.add(i);
+            }
+        }
+        isUnavailable = false;
+        if (!repeats.isEmpty()) {
+            throw new Repeat();
+        }
+    }
+
+    void complete(Inbox.Transaction transaction, @Nullable Object result) {
+        afterMethod.run();
+        if (result != null) {
+            results.accept(transaction, result);
+        }
+    }
+
+    /** Ends a transaction before the method is called. */
+    static final class Repeat extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Repeat() {
+            super("The inbox has recorded the message before, so the listener is not called", null, false, false);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package dev.natsbroker.spring.transaction;
+
+import java.lang.reflect.Method;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.interceptor.CacheInterceptor;
+
+/**
+ * What Spring puts around a JetStream listener's method. A call through it succeeds only if the method's transaction has committed, and with an
+ * inbox it records its messages in that transaction. Also loads without spring-tx. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public final class ListenerAdvice {
+    /** For a method whose advice does not matter, or is not known. An inbox begins its transaction around the whole call. */
+    public static final ListenerAdvice NONE = new ListenerAdvice("", false, null, false, false);
+
+    private static final Logger log = LoggerFactory.getLogger(ListenerAdvice.class);
+
+    /** With pauses of up to 2, 4, … 512 ms between them, as many contenders as a pool has connections get their turn. */
+    private static final int TRIES_AFTER_CONFLICTS = 10;
+
+    private final String listenerId;
+    private final boolean isInProxy;
+    private final @Nullable DeclaredTransaction transaction;
+    private final boolean ignoresAsync;
+    private final boolean isCached;
+    private final AtomicBoolean hasWarnedOfCommit = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfResult = new AtomicBoolean();
+
+    private ListenerAdvice(
+            String listenerId,
+            boolean isInProxy,
+            @Nullable DeclaredTransaction transaction,
+            boolean ignoresAsync,
+            boolean isCached) {
+        this.listenerId = listenerId;
+        this.isInProxy = isInProxy;
+        this.transaction = transaction;
+        this.ignoresAsync = ignoresAsync;
+        this.isCached = isCached;
+    }
+
+    /**
+     * The listener of a method.
+     *
+     * @param acknowledges whether its container acknowledges a message when the method has returned
+     * @param beans has the transaction managers
+     */
+    public record Listener(
+            String id,
+            boolean acknowledges,
+            @Nullable Inbox inbox,
+            @Nullable BeanFactory beans) {}
+
+    /**
+     * Examines a method, and adds to the bean's proxy what the calls need.
+     *
+     * @throws IllegalArgumentException if the listener has an inbox that does not fit the method's transaction
+     */
+    public static ListenerAdvice of(Listener listener, Object bean, Method method) {
+        if (listener.inbox == null && !(bean instanceof Advised)) {
+            return NONE;
+        }
+        ListenerProxy proxy = new ListenerProxy(bean, method);
+        ListenerProxy.Place place = null;
+        DeclaredTransaction declared = null;
+        for (ListenerProxy.Place each : proxy.places()) {
+            DeclaredTransaction found = TransactionOutcomes.SPRING_TX
+                    ? DeclaredTransaction.of(each.advisor().getAdvice(), method, proxy.targetClass(), listener.beans)
+                    : null;
+            if (found != null) {
+                place = each;
+                declared = found;
+            }
+        }
+        if (listener.inbox != null && TransactionOutcomes.SPRING_TX) {
+            requireFit(
+                    listener.id,
+                    listener.inbox,
+                    declared == null ? DeclaredTransaction.ofAnnotations(method, proxy.targetClass()) : declared);
+        }
+        boolean isDetached = method.getReturnType() == void.class && proxy.has(ListenerProxy::isAsync);
+        boolean matters =
+                isDetached ? listener.acknowledges : listener.inbox != null || (declared != null && declared.begins());
+        if (!matters) {
+            return NONE;
+        }
+        if (isDetached) {
+            log.warn(
+                    "Listener '{}' ignores @Async on {}, because its messages would be acknowledged before they are handled."
+                            + " Remove @Async, and set the listener's concurrency to handle messages in parallel",
+                    listener.id,
+                    method.getName());
+        }
+        if (proxy.exists()) {
+            proxy.advise(place);
+        }
+        return new ListenerAdvice(
+                listener.id, proxy.exists(), declared, isDetached, proxy.has(CacheInterceptor.class::isInstance));
+    }
+
+    private static void requireFit(String listenerId, Inbox inbox, @Nullable DeclaredTransaction declared) {
+        String needed = declared == null ? null : declared.conflictWith(inbox);
+        if (needed != null) {
+            throw new IllegalArgumentException("Listener '" + listenerId + "' has an inbox, and so needs " + needed);
+        }
+    }
+
+    /** Whether the method begins a transaction that may write. */
+    public boolean beginsTransaction() {
+        return transaction != null && transaction.begins();
+    }
+
+    /** Whether a call without an inbox needs {@link #call}. */
+    public boolean isInProxy() {
+        return isInProxy;
+    }
+
+    /**
+     * Calls the method. With an inbox, a transaction that loses a conflict with another is repeated.
+     *
+     * @param body invokes the method on the bean, and waits for its result
+     * @param entry what to record; null without an inbox, which requires {@link #isInProxy}
+     * @throws Exception also if advice has swallowed it, unless the transaction has committed
+     * @throws RolledBackException if the transaction was rolled back without an exception
+     */
+    public @Nullable Object call(Callable<@Nullable Object> body, @Nullable InboxEntry entry) throws Exception {
+        for (int tries = 1; ; tries++) {
+            ListenerCall call = new ListenerCall(this, entry);
+            try {
+                return call.run(body);
+            } catch (Exception e) {
+                if (entry == null
+                        || !call.isRolledBack()
+                        || tries == TRIES_AFTER_CONFLICTS
+                        || !DatabaseFailures.isConflict(e)) {
+                    throw e;
+                }
+                log.debug("Listener '{}' repeats a transaction that was in conflict with another", listenerId, e);
+            } finally {
+                if (call.isCommitted() || call.isRolledBack()) {
+                    TransactionWatch.noteOwnOutcome(call.isCommitted());
+                }
+            }
+            TimeUnit.MICROSECONDS.sleep(ThreadLocalRandom.current().nextLong(1_000L << tries));
+        }
+    }
+
+    String listenerId() {
+        return listenerId;
+    }
+
+    @Nullable
+    DeclaredTransaction transaction() {
+        return transaction;
+    }
+
+    boolean ignoresAsync() {
+        return ignoresAsync;
+    }
+
+    boolean isCached() {
+        return isCached;
+    }
+
+    void warnOfSeparateCommit() {
+        if (hasWarnedOfCommit.compareAndSet(false, true)) {
+            log.warn(
+                    "Listener '{}' has an inbox, but calls code that commits a transaction of its own, by REQUIRES_NEW or on"
+                            + " another manager. That effect is repeated when a message is retried; to have it once, let it"
+                            + " join the listener's transaction",
+                    listenerId);
+        }
+    }
+
+    void warnOfReplacedResult() {
+        if (hasWarnedOfResult.compareAndSet(false, true)) {
+            log.warn(
+                    "Advice has replaced the result of listener '{}' after the commit of its inbox, so the original result is"
+                            + " published. Put @Transactional on the method, and order that advice inside of the transaction",
+                    listenerId);
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package dev.natsbroker.spring.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.spring.annotation.JetStreamListener;
+import dev.natsbroker.spring.listener.jetstream.Ack;
+import dev.natsbroker.spring.listener.jetstream.AckMode;
+import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+@Tag("full")
+class RolledBackBatchTest extends ListenerFixture {
+    abstract static class Batches extends Writer {
+        void writeAndName(List<String> names) {
+            writeAll(names.stream().filter(name -> !name.equals("bad")).toList());
+            if (names.contains("bad")) {
+                throw named(names);
+            }
+        }
+
+        static BatchFailureException named(List<String> names) {
+            return new BatchFailureException(Map.of(names.indexOf("bad"), new IllegalStateException("bad")));
+        }
+
+        void writeAndFailAtCommit(List<String> names) {
+            writeAll(names);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    if (names.contains("bad")) {
+                        throw new IllegalStateException("flush");
+                    }
+                }
+            });
+        }
+    }
+
+    static class Names extends Batches {
+        @Transactional
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            writeAndName(names);
+        }
+    }
+
+    static class NamesInTemplate extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            template.executeWithoutResult(status -> writeAndName(names));
+        }
+    }
+
+    static class NamesAfterTemplate extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            try {
+                template.executeWithoutResult(status -> writeAndFailAtCommit(names));
+            } catch (IllegalStateException e) {
+                throw named(names);
+            }
+        }
+    }
+
+    static class NamesOnAnotherThread extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        Mono<Void> on(List<String> names) {
+            return Mono.<Void>fromRunnable(() -> template.executeWithoutResult(status -> writeAndName(names)))
+                    .subscribeOn(Schedulers.boundedElastic());
+        }
+    }
+
+    static class CommitsInSpiteOfNames extends Batches {
+        @Transactional(noRollbackFor = BatchFailureException.class)
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            writeAndName(names);
+        }
+    }
+
+    static class CommitsInSpiteOfNamesWithInbox extends Batches {
+        @Transactional(noRollbackFor = BatchFailureException.class)
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4",
+                inbox = "true")
+        void on(List<String> names) {
+            writeAndName(names);
+        }
+    }
+
+    static class HasNoTransaction extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            for (String name : names) {
+                template.executeWithoutResult(status -> {
+                    write(name);
+                    if (name.equals("bad")) {
+                        status.setRollbackOnly();
+                    }
+                });
+            }
+            throw named(names);
+        }
+    }
+
+    static class FailsAtCommit extends Batches {
+        @Transactional
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            writeAndFailAtCommit(names);
+        }
+    }
+
+    static class FailsAtCommitOfTemplate extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            template.executeWithoutResult(status -> writeAndFailAtCommit(names));
+        }
+    }
+
+    static class FailsAtCommitOfInbox extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4",
+                inbox = "true")
+        void on(List<String> names) {
+            writeAndFailAtCommit(names);
+        }
+    }
+
+    static class AcknowledgesAndRollsBack extends Batches {
+        @Transactional
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4",
+                ackMode = AckMode.MANUAL)
+        void on(List<String> names, Ack ack) {
+            writeAll(names);
+            ack.ack();
+            if (names.contains("bad")) {
+                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                Names.class,
+                NamesInTemplate.class,
+                NamesAfterTemplate.class,
+                NamesOnAnotherThread.class,
+                CommitsInSpiteOfNames.class,
+                CommitsInSpiteOfNamesWithInbox.class,
+                HasNoTransaction.class,
+                FailsAtCommit.class,
+                FailsAtCommitOfTemplate.class,
+                FailsAtCommitOfInbox.class,
+                AcknowledgesAndRollsBack.class
+            })
+    void shouldCommitTheOtherMessagesOnceAndInOrder(Class<?> listener) throws Exception {
+        publish("a", "b", "bad", "c");
+
+        run(listener);
+
+        assertThat(effects()).containsExactly("a", "b", "c");
+        awaitDeadLetters("bad");
+    }
+
+    static class Many extends Writer {
+        @Transactional
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "32")
+        void on(List<String> names) {
+            writeAll(names);
+            if (names.contains("down")) {
+                throw new DataAccessResourceFailureException("down");
+            }
+            if (names.contains("bad")) {
+                throw new IllegalStateException("bad");
+            }
+        }
+    }
+
+    private void publishCopies(int count, String payload) throws Exception {
+        for (int i = 0; i < count; i++) {
+            publish(payload);
+        }
+    }
+
+    @Test
+    void shouldNotDivideABatchWhileTheDatabaseIsDown() throws Exception {
+        publishCopies(32, "down");
+
+        run(Many.class);
+
+        assertThat(calls()).hasSize(1);
+    }
+
+    @Test
+    void shouldStopDividingIfNothingSucceeds() throws Exception {
+        publishCopies(32, "bad");
+
+        run(Many.class);
+
+        assertThat(calls()).hasSize(13);
+    }
+
+    @Test
+    void shouldFindTheGoodMessagesBehindManyBadOnes() throws Exception {
+        publishCopies(9, "bad");
+        publishCopies(22, "good");
+        publish("much too long for the column");
+
+        run(Many.class);
+
+        assertThat(effects()).hasSize(22).containsOnly("good");
+    }
+}
