@@ -18,6 +18,7 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
     private static final int SHOWN_MAX = 20;
 
     private final PublishedLog log;
+    private final OutboxWatch outbox;
     private final Predicate<PublishedMessage> wanted;
     private final String what;
 
@@ -26,8 +27,9 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
      *
      * @param what describes the messages, e.g. "messages published to orders.>"
      */
-    AbstractMessagesAssert(PublishedLog log, Predicate<PublishedMessage> wanted, String what) {
+    AbstractMessagesAssert(PublishedLog log, OutboxWatch outbox, Predicate<PublishedMessage> wanted, String what) {
         this.log = log;
+        this.outbox = outbox;
         this.wanted = wanted;
         this.what = what;
     }
@@ -89,7 +91,7 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
                 found.stream().limit(SHOWN_MAX).map(message -> "\n  " + message).collect(Collectors.joining());
         String rest = found.size() > SHOWN_MAX ? "\n  and " + (found.size() - SHOWN_MAX) + " more" : "";
         throw new AssertionError("Expected " + expected + " " + what + ", but there are " + found.size() + when + " ("
-                + log.size() + ")" + (found.isEmpty() ? "" : ":") + shown + rest);
+                + log.size() + ")" + (found.isEmpty() ? "" : ":") + shown + rest + outbox.hints());
     }
 
     /** The payloads as strings, oldest message first. */
@@ -112,8 +114,9 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
         return Assertions.assertThat(parts).as("%s of the %s", part, what);
     }
 
-    /** The messages so far, oldest first. */
+    /** The messages so far, oldest first. Waits up to five seconds for committed rows of the application's outbox. */
     public List<PublishedMessage> messages() {
+        outbox.awaitRelayed();
         return log.find(wanted);
     }
 }

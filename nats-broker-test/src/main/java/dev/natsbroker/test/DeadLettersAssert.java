@@ -20,8 +20,12 @@ public final class DeadLettersAssert extends AbstractMessagesAssert<DeadLettersA
     private static final String CAUSE = "Nats-Dead-Letter-Cause";
     private static final String MESSAGE = "Nats-Dead-Letter-Message";
 
-    DeadLettersAssert(PublishedLog log, String pattern) {
-        super(log, PublishedLog.matching(pattern).and(DeadLettersAssert::isDeadLetter), "dead letters at " + pattern);
+    DeadLettersAssert(PublishedLog log, OutboxWatch outbox, String pattern) {
+        super(
+                log,
+                outbox,
+                PublishedLog.matching(pattern).and(DeadLettersAssert::isDeadLetter),
+                "dead letters at " + pattern);
     }
 
     private static boolean isDeadLetter(PublishedMessage message) {

@@ -36,6 +36,7 @@ record EmbeddedNatsContextCustomizer(EmbeddedSettings settings) implements Conte
                             "embeddedMqtt",
                             Map.of("local.mqtt.port", account.broker().mqttPort())));
         }
+        account.outbox().watch(beans);
         beans.registerSingleton("embeddedNats", account);
         beans.registerSingleton("natsFaults", account.faults());
         beans.registerSingleton("natsAssertions", account.assertions());

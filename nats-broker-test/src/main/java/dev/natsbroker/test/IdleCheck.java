@@ -25,8 +25,12 @@ final class IdleCheck {
     private final TestBroker broker;
     private final String account;
     private final Settlement settlement;
+    private final PublishedLog log;
+    private final OutboxWatch outbox;
 
-    IdleCheck(TestBroker broker, String account) {
+    IdleCheck(TestBroker broker, String account, PublishedLog log, OutboxWatch outbox) {
+        this.log = log;
+        this.outbox = outbox;
         this.broker = broker;
         this.account = account;
         this.settlement = new Settlement(broker.cluster());
@@ -47,11 +51,19 @@ final class IdleCheck {
 
     /** Describes the pending work, one line per consumer and client. */
     private List<String> left() {
+        long published = log.count();
         settlement.await();
         List<String> left = new ArrayList<>();
         Set<String> unserved = new TreeSet<>(new Leaders(broker.cluster()).replicatedStreams(account));
         broker.running().forEach(server -> add(server, unserved, left));
         unserved.forEach(stream -> left.add("stream " + stream + " has no leader"));
+        long rows = outbox.waitingRows();
+        if (rows > 0) {
+            left.add(OutboxWatch.describe(rows));
+        } else if (outbox.exists() && log.count() != published) {
+            // A row may have left the outbox after its consumer was looked at.
+            left.add("messages are still being published");
+        }
         return left;
     }
 

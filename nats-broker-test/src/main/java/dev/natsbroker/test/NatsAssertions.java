@@ -24,7 +24,7 @@ public final class NatsAssertions {
 
     NatsAssertions(TestBroker broker, String account, PublishedLog log, WatchedAccounts accounts) {
         this.log = log;
-        this.idle = new IdleCheck(broker, account);
+        this.idle = new IdleCheck(broker, account, log, accounts.outbox());
         this.accounts = accounts;
     }
 
@@ -45,7 +45,7 @@ public final class NatsAssertions {
      * @throws IllegalArgumentException if {@code pattern} is not a valid subject
      */
     public PublishedMessagesAssert published(String pattern) {
-        return new PublishedMessagesAssert(log, pattern);
+        return new PublishedMessagesAssert(log, accounts.outbox(), pattern);
     }
 
     /**
@@ -55,7 +55,7 @@ public final class NatsAssertions {
      * @throws IllegalArgumentException if {@code pattern} is not a valid subject
      */
     public DeadLettersAssert deadLettered(String pattern) {
-        return new DeadLettersAssert(log, pattern);
+        return new DeadLettersAssert(log, accounts.outbox(), pattern);
     }
 
     /** Discards the messages recorded so far; useful for tests that share a broker or a context. */
@@ -64,8 +64,8 @@ public final class NatsAssertions {
     }
 
     /**
-     * Waits up to ten seconds until the account is idle: every consumer's messages are delivered and acknowledged, and no bytes are pending
-     * for any client. Fails with a description of the pending work.
+     * Waits up to ten seconds until the account is idle: every consumer's messages are delivered and acknowledged, no bytes are pending
+     * for any client, and no row waits in the application's outbox. Fails with a description of the pending work.
      */
     public void awaitIdle() {
         awaitIdle(TIMEOUT);

@@ -205,6 +205,16 @@ final class PublishedLog implements MessageSink, AutoCloseable {
         }
     }
 
+    /** How many messages were recorded, including the dropped ones. */
+    long count() {
+        lock.lock();
+        try {
+            return messages.size() + dropped;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Describes how many messages were recorded and how many of them were evicted, for failure messages. */
     String size() {
         lock.lock();

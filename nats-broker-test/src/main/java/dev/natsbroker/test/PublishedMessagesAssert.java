@@ -6,8 +6,8 @@ package dev.natsbroker.test;
  * @since 0.1.0
  */
 public final class PublishedMessagesAssert extends AbstractMessagesAssert<PublishedMessagesAssert> {
-    PublishedMessagesAssert(PublishedLog log, String pattern) {
-        super(log, PublishedLog.matching(pattern), "messages published to " + pattern);
+    PublishedMessagesAssert(PublishedLog log, OutboxWatch outbox, String pattern) {
+        super(log, outbox, PublishedLog.matching(pattern), "messages published to " + pattern);
     }
 
     @Override

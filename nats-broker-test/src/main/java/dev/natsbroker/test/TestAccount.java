@@ -120,6 +120,10 @@ final class TestAccount implements AutoCloseable {
         return accounts.watch(login.account()).assertions();
     }
 
+    OutboxWatch outbox() {
+        return accounts.outbox();
+    }
+
     /** Releases the remaining faults of a test in all accounts. */
     void releaseFaults() {
         accounts.releaseFaults();

@@ -15,9 +15,15 @@ final class WatchedAccounts implements AutoCloseable {
 
     private final TestBroker broker;
     private final Map<String, Watched> watched = new ConcurrentHashMap<>();
+    private final OutboxWatch outbox = new OutboxWatch();
 
     WatchedAccounts(TestBroker broker) {
         this.broker = broker;
+    }
+
+    /** One for all accounts, since the relay may log in to any. */
+    OutboxWatch outbox() {
+        return outbox;
     }
 
     /**

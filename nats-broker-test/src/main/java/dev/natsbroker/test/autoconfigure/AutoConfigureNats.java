@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
- * Imports the auto-configuration for NATS tests; included in {@link NatsTest}.
+ * Imports the auto-configuration for NATS tests; included in {@link NatsTest}. In a slice that has a database, that includes outbox and inbox.
  *
  * @since 0.1.0
  */

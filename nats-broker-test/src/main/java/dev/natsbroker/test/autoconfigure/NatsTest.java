@@ -13,6 +13,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
 import org.springframework.boot.test.context.filter.annotation.TypeExcludeFilters;
 import org.springframework.context.annotation.ComponentScan.Filter;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.AliasFor;
 import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
@@ -34,6 +35,8 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
  * }
  * }</pre>
  *
+ * <p>With {@code nats.outbox.enabled=true} it also has outbox and inbox, and for them the application's database, transactions and migrations.
+ *
  * <p>The broker is that of {@link EmbeddedNats}, whose attributes can be set here, too.
  * @since 0.1.0
  */
@@ -47,6 +50,7 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 @TypeExcludeFilters(NatsTypeExcludeFilter.class)
 @EmbeddedNats
 @AutoConfigureNats
+@Import(OutboxDatabaseConfiguration.class)
 @ImportAutoConfiguration
 public @interface NatsTest {
     /** Properties in {@code key=value} form to add to the Spring environment. */

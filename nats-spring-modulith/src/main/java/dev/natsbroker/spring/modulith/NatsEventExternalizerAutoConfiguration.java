@@ -1,7 +1,11 @@
 package dev.natsbroker.spring.modulith;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -9,9 +13,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.ExternalizationMode;
 import org.springframework.modulith.events.config.EventExternalizationAutoConfiguration;
+import org.springframework.modulith.events.core.EventPublicationRepository;
 import org.springframework.modulith.events.support.EventExternalizerModuleListener;
 import org.springframework.modulith.events.support.OutboxEventExternalizer;
 import org.springframework.modulith.events.support.OutboxEventExternalizerFactory;
+import org.springframework.transaction.ReactiveTransactionManager;
 
 /**
  * Auto-configuration that publishes {@code @Externalized} events to streams, controlled by Spring Modulith's common externalization properties.
@@ -21,14 +27,35 @@ import org.springframework.modulith.events.support.OutboxEventExternalizerFactor
 @AutoConfiguration(after = EventExternalizationAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "spring.modulith.events.externalization.enabled", matchIfMissing = true)
 public final class NatsEventExternalizerAutoConfiguration {
+    private static final Logger log = LoggerFactory.getLogger(NatsEventExternalizerAutoConfiguration.class);
 
     /** Publishes events after the transaction has committed. */
     @Bean
     @ConditionalOnProperty(name = ExternalizationMode.PROPERTY, havingValue = "module-listener", matchIfMissing = true)
     EventExternalizerModuleListener natsEventExternalizer(
-            EventExternalizationConfiguration configuration, JetStreamOperations jetStream, BeanFactory beanFactory) {
+            EventExternalizationConfiguration configuration,
+            JetStreamOperations jetStream,
+            ListableBeanFactory beanFactory) {
+        warnOfLosses(beanFactory);
         return new EventExternalizerModuleListener(
                 configuration, new JetStreamTransport(configuration, jetStream, beanFactory));
+    }
+
+    /** Only warns, because Spring Modulith allows both, and the application's other events may be safe. */
+    private static void warnOfLosses(ListableBeanFactory beans) {
+        if (!has(beans, EventPublicationRepository.class)) {
+            log.warn("Spring Modulith has no registry of publications, so a crash or a failed publish loses an"
+                    + " externalized event; add spring-modulith-starter-jdbc, or the starter for your database");
+        }
+        if (has(beans, ReactiveTransactionManager.class)) {
+            log.warn(
+                    "Spring Modulith does not record the events of reactive transactions, and those can be lost; publish"
+                            + " their messages with ReactiveTransactionalPublisher");
+        }
+    }
+
+    private static boolean has(ListableBeanFactory beans, Class<?> type) {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length > 0;
     }
 
     /** Publishes the events that an outbox handler passes to it. */

@@ -22,9 +22,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.config.EventExternalizationAutoConfiguration;
 import org.springframework.modulith.events.support.EventExternalizerModuleListener;
@@ -82,6 +85,12 @@ class NatsEventExternalizerAutoConfigurationTest {
                 .run(context -> assertThat(context)
                         .hasSingleBean(EventExternalizerModuleListener.class)
                         .doesNotHaveBean(OutboxEventExternalizer.class));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void shouldWarnWithoutARegistry(CapturedOutput log) {
+        application(null).run(context -> assertThat(log.getAll()).contains("has no registry of publications"));
     }
 
     @Test
