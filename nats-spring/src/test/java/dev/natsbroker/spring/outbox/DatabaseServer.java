@@ -24,7 +24,6 @@ import org.springframework.util.FileSystemUtils;
 
 /** An installed database server as a process, for the tests of a class. They are skipped if it is not installed. */
 abstract class DatabaseServer implements BeforeAllCallback, AfterAllCallback {
-    /** Database servers refuse to run as root. */
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private final String program;
@@ -63,6 +62,49 @@ abstract class DatabaseServer implements BeforeAllCallback, AfterAllCallback {
         };
     }
 
+    /** It runs as root if the tests do, because no other user may read root's cache, where {@code .ci/check-full} installs it. */
+    static DatabaseServer mysql() {
+        return new DatabaseServer("mysqld") {
+            @Override
+            String start(Path program, int port) throws Exception {
+                String options = "--no-defaults --datadir=" + folder().resolve("data") + (IS_ROOT ? " --user=root" : "")
+                        + " --skip-log-bin --performance-schema=OFF --innodb-redo-log-capacity=16M"
+                        + " --innodb-doublewrite=OFF --innodb-flush-method=nosync --innodb-flush-log-at-trx-commit=0";
+                assertThat(run(program, options + " --initialize-insecure").waitFor())
+                        .as(this::log)
+                        .isZero();
+                run(program, options + " --socket=socket --mysqlx=OFF --bind-address=127.0.0.1 --port=" + port);
+                return "jdbc:mysql://127.0.0.1:" + port
+                        + "/outbox?user=root&createDatabaseIfNotExist=true&sslMode=DISABLED";
+            }
+
+            @Override
+            boolean refusesRoot() {
+                return false;
+            }
+
+            /** MariaDB installs {@code mysqld} as another name of its own server. */
+            @Override
+            Stream<Path> candidates() {
+                String home = System.getProperty("user.home");
+                Path cached =
+                        Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", home + "/.cache"), "nats-broker/mysql");
+                return Stream.concat(
+                        Stream.of(cached.resolve("bin/mysqld"))
+                                .filter(any -> Files.exists(cached.resolve("installed"))),
+                        super.candidates().filter(program -> !Files.exists(program.resolveSibling("mariadbd"))));
+            }
+        };
+    }
+
+    boolean refusesRoot() {
+        return true;
+    }
+
+    Path folder() {
+        return folder;
+    }
+
     /** Returns the JDBC URL. */
     abstract String start(Path program, int port) throws Exception;
 
@@ -72,10 +114,10 @@ abstract class DatabaseServer implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
-        Optional<Path> installed = find();
+        Optional<Path> installed = candidates().filter(Files::isExecutable).findFirst();
         assumeTrue(installed.isPresent(), program + " is not installed");
         folder = Files.createTempDirectory(program);
-        if (IS_ROOT) {
+        if (IS_ROOT && refusesRoot()) {
             Files.setOwner(
                     folder,
                     folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
@@ -94,19 +136,17 @@ abstract class DatabaseServer implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
-    private Optional<Path> find() {
+    Stream<Path> candidates() {
         File[] versions = new File("/usr/lib/postgresql").listFiles();
         Stream<String> debian =
                 versions == null ? Stream.empty() : Arrays.stream(versions).map(version -> version + "/bin");
         return Stream.concat(debian, Arrays.stream((System.getenv("PATH") + ":/usr/sbin").split(":")))
-                .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .findFirst();
+                .map(directory -> Path.of(directory, program));
     }
 
     Process run(Path executable, String arguments) throws IOException {
         List<String> command = new ArrayList<>();
-        if (IS_ROOT) {
+        if (IS_ROOT && refusesRoot()) {
             command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"));
         }
         command.add(executable.toString());

@@ -1,0 +1,15 @@
+package dev.natsbroker.spring.outbox;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("full")
+class MySqlOutboxTest extends OutboxContract {
+    @RegisterExtension
+    static final DatabaseServer server = DatabaseServer.mysql();
+
+    @Override
+    String url() {
+        return server.url();
+    }
+}
