@@ -1,9 +1,6 @@
 package dev.natsbroker.spring.websocket;
 
-import dev.natsbroker.spring.listener.CurrentHandler;
 import java.util.Collection;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +37,6 @@ final class MessageForwarder implements ExecutorChannelInterceptor {
     private final StompSubjects subjects;
     private final InstanceLink link;
     private final AtomicBoolean hasWarnedOfAcks = new AtomicBoolean();
-    private final Set<String> warnedListeners = ConcurrentHashMap.newKeySet();
 
     MessageForwarder(
             AbstractBrokerMessageHandler broker,
@@ -58,20 +54,6 @@ final class MessageForwarder implements ExecutorChannelInterceptor {
     void interceptChannels() {
         ((InterceptableChannel) broker.getClientInboundChannel()).addInterceptor(this);
         ((InterceptableChannel) broker.getBrokerChannel()).addInterceptor(this);
-    }
-
-    /** Runs on the sender's thread, also if the channel has an executor. */
-    @Override
-    public Message<?> preSend(Message<?> message, MessageChannel channel) {
-        String listener = CurrentHandler.idIfOnEveryInstance();
-        if (listener != null && warnedListeners.add(listener)) {
-            log.warn(
-                    "Listener '{}' gets each message on every instance, and sends to the STOMP broker that all instances"
-                            + " share, so browsers get it once for each instance. Use @Subscribe with a queue, or a"
-                            + " @JetStreamListener with a durable consumer",
-                    listener);
-        }
-        return message;
     }
 
     @Override

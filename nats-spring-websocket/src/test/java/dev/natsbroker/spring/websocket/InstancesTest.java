@@ -6,14 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.natsbroker.spring.annotation.Subscribe;
-import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.starter.NodeScript;
 import dev.natsbroker.test.NatsBrokerExtension;
 import dev.natsbroker.test.NatsFault;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -28,14 +25,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
@@ -62,15 +56,6 @@ class InstancesTest {
     private static ConfigurableApplicationContext second;
 
     private final List<StompSession> browsers = new ArrayList<>();
-
-    /** Passes on what other services publish. */
-    record News(SimpMessagingTemplate template) {
-        @Subscribe(id = "shared", subjects = "news.shared", queue = "browsers")
-        @Subscribe(id = "everywhere", subjects = "news.everywhere")
-        void on(String text) {
-            template.convertAndSend("/topic/news", text);
-        }
-    }
 
     @BeforeAll
     static void startInstances() {
@@ -148,22 +133,6 @@ class InstancesTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void shouldDeliverOnceFromAQueueGroupAndWarnOfAListenerWithoutOne(CapturedOutput log) throws Exception {
-        BlockingQueue<String> received = new LinkedBlockingQueue<>();
-        browse(second, "ann", "/topic/news", received::add);
-        awaitDelivery(first, "/topic/news", received);
-
-        first.getBean(NatsOperations.class).publish("news.shared", "once");
-        await().until(() -> received.contains("once"));
-        first.getBean(NatsOperations.class).publish("news.everywhere", "twice");
-
-        await().until(() -> Collections.frequency(received, "twice") == 2);
-        assertThat(received).containsOnlyOnce("once");
-        assertThat(log).contains("Listener 'everywhere' gets each message").doesNotContain("Listener 'shared' gets");
-    }
-
-    @Test
     void shouldForgetTheUsersOfAnInstanceThatStopsAndLearnThemWhenItStarts() throws Exception {
         browse(first, "ann", "/topic/news", body -> {});
         browse(second, "bob", "/topic/news", body -> {});
@@ -219,10 +188,9 @@ class InstancesTest {
     }
 
     private static ConfigurableApplicationContext start(String... properties) {
-        return new SpringApplicationBuilder(ChatApplication.class, News.class)
+        return new SpringApplicationBuilder(ChatApplication.class)
                 .properties("spring.application.name=chat", "server.address=127.0.0.1", "server.port=0")
                 .properties("spring.main.banner-mode=off", "server.shutdown=immediate", "nats.connect-timeout=" + LIMIT)
-                .properties("logging.level." + MessageForwarder.class.getName() + "=warn")
                 .properties(properties)
                 .run();
     }

@@ -114,16 +114,6 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         return true;
     }
 
-    /**
-     * Whether each instance of the application gets every message, rather than one of them.
-     *
-     * @hidden
-     */
-    @API(status = API.Status.INTERNAL)
-    public boolean receivesOnEveryInstance() {
-        return false;
-    }
-
     @Override
     public final void start() {
         if (isLeftForLater(this::start)) {

@@ -7,7 +7,6 @@ import io.nats.client.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,13 +44,6 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
         Replies replies = new Replies(converters, options, observation);
         this.processor =
                 new CoreMessageProcessor(this, invoker, options.errorHandler(), replies, observation, counters);
-    }
-
-    /** @hidden */
-    @API(status = API.Status.INTERNAL)
-    @Override
-    public boolean receivesOnEveryInstance() {
-        return options.queue() == null;
     }
 
     @Override

@@ -31,13 +31,6 @@ public final class CurrentHandler {
         }
     }
 
-    /** The id of the listener whose handler the current thread runs, if every instance gets its messages; otherwise null. */
-    public static @Nullable String idIfOnEveryInstance() {
-        return OWNER.get() instanceof AbstractNatsListenerContainer container && container.receivesOnEveryInstance()
-                ? container.getId()
-                : null;
-    }
-
     /** Whether the current thread runs a handler of {@code container}. */
     public static boolean isOf(NatsListenerContainer container) {
         return OWNER.get() == container;

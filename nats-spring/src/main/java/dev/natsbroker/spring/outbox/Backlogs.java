@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Reads the table batch by batch, so that a row is read once to choose it and once to send it. Owned by the relay's thread.
@@ -21,16 +22,18 @@ final class Backlogs {
     private static final int FIRST_LIMIT = 8;
 
     private final OutboxTable table;
-    private final LongPredicate isInFlight;
+    private final Supplier<Scope> scope;
+    private final LongPredicate mustWait;
     /** The keys that are read by themselves, and how many rows of each. */
     private final NavigableMap<Long, Integer> slowKeys = new TreeMap<>();
     /** As many rows as a batch takes, if they are as large as the last ones. */
     private int limit = FIRST_LIMIT;
 
-    /** {@code isInFlight} tells the keys whose rows of an earlier round still await their outcomes. */
-    Backlogs(OutboxTable table, LongPredicate isInFlight) {
+    /** {@code mustWait} tells the keys that are known to be held, or whose rows of an earlier round still await their outcomes. */
+    Backlogs(OutboxTable table, Supplier<Scope> scope, LongPredicate mustWait) {
         this.table = table;
-        this.isInFlight = isInFlight;
+        this.scope = scope;
+        this.mustWait = mustWait;
     }
 
     /** The batch that begins at a key. */
@@ -38,7 +41,7 @@ final class Backlogs {
         Integer ownLimit = slowKeys.get(keyHash);
         if (ownLimit != null) {
             return new Batch(
-                    isInFlight.test(keyHash) ? List.of() : dueRowsOf(keyHash, ownLimit), Batch.keyAfter(keyHash));
+                    mustWait.test(keyHash) ? List.of() : dueRowsOf(keyHash, ownLimit), Batch.keyAfter(keyHash));
         }
         Long nextSlow = slowKeys.ceilingKey(keyHash);
         List<Entry> entries = read(keyHash, nextSlow == null ? Long.MAX_VALUE : nextSlow - 1, limit);
@@ -80,8 +83,8 @@ final class Backlogs {
     }
 
     private List<Entry> read(long firstKeyHash, long lastKeyHash, int most) {
-        return table.entries(firstKeyHash, lastKeyHash, most).stream()
-                .map(entry -> isInFlight.test(entry.keyHash())
+        return table.entries(scope.get(), firstKeyHash, lastKeyHash, most).stream()
+                .map(entry -> mustWait.test(entry.keyHash())
                         ? new Entry(entry.id(), entry.keyHash(), entry.bytes(), true)
                         : entry)
                 .toList();

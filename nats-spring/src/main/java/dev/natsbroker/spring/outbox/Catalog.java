@@ -60,9 +60,10 @@ final class Catalog {
         return !jdbc.queryForList(dialect.findSchema(), schema).isEmpty();
     }
 
+    /** In upper case, for an H2 that keeps the case of names. */
     private boolean hasOutbox(TableSet tables) {
         return !jdbc.queryForList(
-                        "SELECT 1 FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
+                        "SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?",
                         tables.schema(),
                         unquoted(tables.prefix() + TableSet.OUTBOX))
                 .isEmpty();

@@ -74,6 +74,18 @@ enum Dialect {
                 : "DELETE FROM " + table + whereIdIn(ids);
     }
 
+    /**
+     * An outer join with the first rows that meet a condition, as {@code r}; with each row come the earlier ones of its key. PostgreSQL reads them
+     * in the order of the ids, for its {@link LowWaterMark}. MySQL skips keys in their index, and would copy a derived table with payloads to disk.
+     */
+    String joinFirstRows(String table, String condition, int limit) {
+        String rows = " FROM " + table + " WHERE " + condition;
+        return this == MYSQL
+                ? " LEFT JOIN (SELECT id" + rows + " ORDER BY key_hash, id LIMIT " + limit
+                        + ") chosen ON TRUE LEFT JOIN " + table + " r FORCE INDEX (PRIMARY) ON r.id = chosen.id"
+                : " LEFT JOIN (SELECT *" + rows + " ORDER BY id LIMIT " + limit + ") r ON TRUE";
+    }
+
     /** The end of an insert that may meet a duplicate. Only in PostgreSQL does the error abort the transaction. */
     String unlessDuplicate() {
         return this == POSTGRESQL ? " ON CONFLICT DO NOTHING" : "";
@@ -109,7 +121,7 @@ enum Dialect {
     String findSchema() {
         return this == POSTGRESQL
                 ? "SELECT 1 FROM pg_namespace WHERE nspname = ?"
-                : "SELECT 1 FROM information_schema.schemata WHERE schema_name = ?";
+                : "SELECT 1 FROM INFORMATION_SCHEMA.SCHEMATA WHERE SCHEMA_NAME = ?";
     }
 
     String quote(String name) {
@@ -117,7 +129,7 @@ enum Dialect {
         return quote + name.replace(quote, quote + quote) + quote;
     }
 
-    private static String literal(String text) {
+    static String literal(String text) {
         return "'" + text.replace("'", "''") + "'";
     }
 }

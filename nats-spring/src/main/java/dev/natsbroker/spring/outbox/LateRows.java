@@ -121,7 +121,7 @@ final class LateRows {
             table.insert(jdbc, row);
             return true;
         });
-        relay.signal();
+        relay.committed(Wakeup.OwnRow.of(row));
     }
 
     private boolean isEmptyWithout(long written) {

@@ -93,6 +93,7 @@ public final class OutboxDatabase {
      */
     public void requireTables() {
         tables.require();
+        tables.warnOfOtherTables();
         databases.refresh();
     }
 

@@ -43,18 +43,20 @@ final class OutboxTable {
                 row.bytes());
     }
 
-    boolean isEmpty() {
-        return tables.autoCommit(jdbc -> jdbc.queryForList("SELECT 1 FROM " + tables.outbox() + " LIMIT 1")
-                .isEmpty());
+    Tables tables() {
+        return tables;
     }
 
-    /** The rows of the keys in a range, each key from its oldest row. */
-    List<Entry> entries(long firstKeyHash, long lastKeyHash, int limit) {
+    /** The rows of the keys in a range, each key from its oldest row. With a mark, {@code OFFSET 0} makes PostgreSQL begin there. */
+    List<Entry> entries(Scope scope, long firstKeyHash, long lastKeyHash, int limit) {
+        String rows = scope.mark() == null
+                ? tables.outbox()
+                : "(SELECT id, key_hash, bytes, parked_at, retry_at FROM " + tables.outbox() + " WHERE "
+                        + scope.isAboveMark() + " ORDER BY id OFFSET 0) recent";
         return tables.autoCommit(jdbc -> jdbc.query(
-                "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now()
-                        + " FROM " + tables.outbox() + " WHERE key_hash BETWEEN " + firstKeyHash + " AND " + lastKeyHash
-                        + " ORDER BY key_hash, id LIMIT "
-                        + limit,
+                "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now() + " FROM " + rows
+                        + " WHERE key_hash BETWEEN " + firstKeyHash + " AND " + lastKeyHash
+                        + " ORDER BY key_hash, id LIMIT " + limit,
                 (row, number) -> new Entry(row.getLong(1), row.getLong(2), row.getInt(3), row.getBoolean(4))));
     }
 
@@ -73,12 +75,21 @@ final class OutboxTable {
     }
 
     void delete(List<Outcome.Stored> stored) {
-        List<String> ids = stored.stream().map(row -> Long.toString(row.id())).toList();
-        for (int from = 0; from < ids.size(); from += Batch.MAX_ROWS) {
-            String delete = dialect.deleteByIds(
-                    tables.outbox(), ids.subList(from, Math.min(ids.size(), from + Batch.MAX_ROWS)));
-            tables.autoCommit(jdbc -> jdbc.update(delete));
+        for (int from = 0; from < stored.size(); from += Batch.MAX_ROWS) {
+            List<Outcome.Stored> rows = stored.subList(from, Math.min(stored.size(), from + Batch.MAX_ROWS));
+            List<String> ids = rows.stream().map(row -> Long.toString(row.id())).toList();
+            tables.autoCommit(jdbc -> jdbc.update(dialect.deleteByIds(tables.outbox(), ids) + andKeysOf(rows)));
         }
+    }
+
+    /** In a table that it takes to be empty, PostgreSQL may look for an id in the index of the keys. For many rows, the pairs would be too many. */
+    private String andKeysOf(List<Outcome.Stored> rows) {
+        return dialect == Dialect.POSTGRESQL && rows.size() <= Poll.MAX_ROWS
+                ? " AND "
+                        + Scope.isIn(
+                                "key_hash",
+                                rows.stream().map(Outcome.Stored::keyHash).toList())
+                : "";
     }
 
     void hold(List<Outcome.Pending> pending) {
@@ -128,11 +139,10 @@ final class OutboxTable {
 
     List<ParkedMessage> parked(int limit) {
         return tables.autoCommit(jdbc -> jdbc.query(
-                "SELECT id, ordering_key, subject, COALESCE(reason, '') FROM " + tables.outbox()
-                        + " WHERE parked_at IS NOT NULL" + " ORDER BY id LIMIT ?",
+                "SELECT id, ordering_key, subject, COALESCE(reason, '') FROM " + allRows()
+                        + " WHERE parked_at IS NOT NULL ORDER BY id LIMIT " + limit,
                 (row, number) ->
-                        new ParkedMessage(row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
-                limit));
+                        new ParkedMessage(row.getLong(1), row.getString(2), row.getString(3), row.getString(4))));
     }
 
     Backlog backlog() {
@@ -140,10 +150,14 @@ final class OutboxTable {
                 + dialect.millisSince("MIN(CASE WHEN parked_at IS NULL THEN created_at END)")
                 + ", COUNT(parked_at), "
                 + dialect.millisSince("MIN(CASE WHEN parked_at IS NOT NULL THEN created_at END)")
-                + " FROM " + tables.outbox();
+                + " FROM " + allRows();
         return tables.autoCommit(jdbc -> Objects.requireNonNull(jdbc.queryForObject(
                 query,
                 (row, number) -> new Backlog(
                         Rows.of(row.getLong(1), row.getLong(2)), Rows.of(row.getLong(3), row.getLong(4))))));
+    }
+
+    private String allRows() {
+        return tables.scope().allRowsOf(tables.outbox());
     }
 }

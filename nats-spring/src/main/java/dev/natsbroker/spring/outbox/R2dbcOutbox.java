@@ -3,6 +3,8 @@ package dev.natsbroker.spring.outbox;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.outbox.R2dbcTransactions.Insert;
+import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
 import dev.natsbroker.spring.transaction.MessageLimits;
 import dev.natsbroker.spring.transaction.ReactiveOutbox;
 import io.micrometer.observation.Observation;
@@ -55,7 +57,7 @@ public final class R2dbcOutbox implements ReactiveOutbox, AutoCloseable {
         this.observations = observations;
         this.limits = new MessageLimits(relayed.connections());
         this.transactions =
-                new R2dbcTransactions(factory, () -> relayed.wakeup().signal());
+                new R2dbcTransactions(factory, row -> relayed.wakeup().committed(row));
         this.probe = new DatabaseProbe(tables, markers.create().next().getPlaceholder());
         this.canRoute = canRoute(factory);
         BindMarkers values = markers.create();
@@ -81,8 +83,9 @@ public final class R2dbcOutbox implements ReactiveOutbox, AutoCloseable {
             context.<Observation>getOrEmpty(ObservationThreadLocalAccessor.KEY)
                     .ifPresent(observation::parentObservation);
             observation.start();
+            NewRow row = NewRow.of(key, message);
             return transactions
-                    .write(checked(message), connection -> insert(connection, NewRow.of(key, message)))
+                    .write(checked(message), new Insert(OwnRow.of(row), connection -> insert(connection, row)))
                     .onErrorMap(
                             R2dbcException.class,
                             e -> ConnectionFactoryUtils.convertR2dbcException("Write to the outbox", insert, e))

@@ -1,7 +1,11 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.r2dbc.connection.ConnectionFactoryUtils;
 import org.springframework.r2dbc.connection.ConnectionHolder;
@@ -19,17 +23,20 @@ import reactor.core.publisher.Mono;
  * for the subscriber, which would exhaust the pool. Thread-safe.
  */
 final class R2dbcTransactions {
-    private final ConnectionFactory factory;
-    private final Runnable afterCommit;
+    /** A row, and what writes it. */
+    record Insert(OwnRow row, Function<Connection, Mono<Void>> statement) {}
 
-    /** {@code afterCommit} is called when writes may have been committed. */
-    R2dbcTransactions(ConnectionFactory factory, Runnable afterCommit) {
+    private final ConnectionFactory factory;
+    private final Consumer<OwnRow> afterCommit;
+
+    /** {@code afterCommit} is called for each row that may have been committed. */
+    R2dbcTransactions(ConnectionFactory factory, Consumer<OwnRow> afterCommit) {
         this.factory = factory;
         this.afterCommit = afterCommit;
     }
 
     /** To be called on the subscribing thread. {@code before} runs first, and may change the thread. */
-    Mono<Void> write(Mono<Void> before, Function<Connection, Mono<Void>> work) {
+    Mono<Void> write(Mono<Void> before, Insert work) {
         boolean isInBlockingTransaction =
                 org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive();
         Mono<Void> alone = isInBlockingTransaction
@@ -43,7 +50,7 @@ final class R2dbcTransactions {
                 .flatMap(Function.identity()));
     }
 
-    private Mono<Void> in(TransactionContext context, Function<Connection, Mono<Void>> work, Mono<Void> alone) {
+    private Mono<Void> in(TransactionContext context, Insert work, Mono<Void> alone) {
         TransactionSynchronizationManager scope = new TransactionSynchronizationManager(context);
         boolean isOpen = scope.isSynchronizationActive(); // Spring ends it before the first callback after a commit
         boolean isInTransaction = isOpen && scope.isActualTransactionActive();
@@ -74,32 +81,39 @@ final class R2dbcTransactions {
                 .anyMatch(resource -> resource instanceof ResourceHolder && !isLentWithoutTransaction(resource));
     }
 
-    private Mono<Void> join(
-            TransactionSynchronizationManager scope, Connection connection, Function<Connection, Mono<Void>> work) {
+    private Mono<Void> join(TransactionSynchronizationManager scope, Connection connection, Insert work) {
         if (connection.isAutoCommit()) {
             return refuse("The reactive transaction has ended, and what joins it cannot roll back; use REQUIRES_NEW"
                     + " after a commit, or no transaction");
         }
-        if (scope.getSynchronizations().stream()
-                .noneMatch(
-                        other -> other instanceof Completion completion && completion.connection.equals(connection))) {
-            scope.registerSynchronization(new Completion(connection));
-        }
-        return work.apply(connection);
+        completionOf(scope, connection).rows.add(work.row());
+        return work.statement().apply(connection);
     }
 
-    private Mono<Void> onOwnConnection(Function<Connection, Mono<Void>> work) {
+    private Completion completionOf(TransactionSynchronizationManager scope, Connection connection) {
+        for (TransactionSynchronization each : scope.getSynchronizations()) {
+            if (each instanceof Completion completion && completion.connection.equals(connection)) {
+                return completion;
+            }
+        }
+        Completion completion = new Completion(connection);
+        scope.registerSynchronization(completion);
+        return completion;
+    }
+
+    private Mono<Void> onOwnConnection(Insert work) {
         return Mono.usingWhen(
                 Mono.defer(() -> Mono.from(factory.create())),
                 connection -> commit(connection, work),
                 R2dbcTransactions::release);
     }
 
-    private Mono<Void> commit(Connection connection, Function<Connection, Mono<Void>> work) {
-        return work.apply(connection)
+    private Mono<Void> commit(Connection connection, Insert work) {
+        return work.statement()
+                .apply(connection)
                 .then(Mono.defer(
                         () -> connection.isAutoCommit() ? Mono.empty() : Mono.from(connection.commitTransaction())))
-                .doOnSuccess(nothing -> afterCommit.run());
+                .doOnSuccess(nothing -> afterCommit.accept(work.row()));
     }
 
     /** Closes a connection, so that its next user finds no open transaction. */
@@ -120,6 +134,7 @@ final class R2dbcTransactions {
     /** Follows one transaction, whose callbacks run one after another. */
     private final class Completion implements TransactionSynchronization {
         private final Connection connection;
+        private final Queue<OwnRow> rows = new ConcurrentLinkedQueue<>();
         private volatile boolean isCommitted;
 
         Completion(Connection connection) {
@@ -141,7 +156,7 @@ final class R2dbcTransactions {
                     ? Mono.defer(() ->
                             Mono.from(isCommitted ? connection.commitTransaction() : connection.rollbackTransaction()))
                     : Mono.empty();
-            return status == STATUS_ROLLED_BACK ? end : end.doOnTerminate(afterCommit);
+            return status == STATUS_ROLLED_BACK ? end : end.doOnTerminate(() -> rows.forEach(afterCommit));
         }
     }
 }

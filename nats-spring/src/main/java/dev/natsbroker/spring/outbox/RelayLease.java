@@ -56,14 +56,26 @@ final class RelayLease {
         return isHeld && nanoTime.getAsLong() - renewedAt < duration.toNanos();
     }
 
+    /** Whether this relay has taken the lease and not released it, even if it has expired. */
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    /** The condition that another relay has the lease. */
+    String isTakenSql() {
+        return "EXISTS (SELECT 1 FROM " + tables.lease() + " l WHERE l.id = 1 AND holder <> '" + owner
+                + "' AND expires_at >= " + tables.dialect().now() + ")";
+    }
+
     /** Gives the lease up; returns false if it was not held. */
     boolean release() {
         if (!isHeld) {
             return false;
         }
-        isHeld = false;
+        renewedAt = nanoTime.getAsLong() - duration.toNanos(); // if the statement fails, it may have had its effect
         tables.autoCommit(jdbc ->
                 jdbc.update("UPDATE " + tables.lease() + " SET holder = NULL WHERE id = 1 AND holder = ?", owner));
+        isHeld = false;
         return true;
     }
 }

@@ -5,7 +5,10 @@ import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,8 +16,11 @@ import org.slf4j.LoggerFactory;
 final class RelayLoop implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
 
-    /** Keeps an instance with many commits from asking for the lease after each of them. */
+    /** Keeps an instance with many commits from polling after each of them. */
     private static final Duration AFTER_REFUSAL = Duration.ofMillis(3);
+
+    /** Lets instances finish that began to send their own rows before the lease was taken, so that few rows are sent twice. */
+    private static final Duration AFTER_TAKEOVER = Duration.ofMillis(20);
 
     private static final Duration LAST_RESPONSES = Duration.ofSeconds(2);
 
@@ -25,11 +31,11 @@ final class RelayLoop implements Runnable {
     private final RelaySettings settings;
     private final TraceScope traces;
     private final Outcomes outcomes;
+    private final Poller poller;
+    private final Planner planner;
     private final Backlogs backlogs;
     private volatile boolean isStopped;
     private boolean isFailing;
-    /** Whether a batch is likely to be read in vain, for lack of the connection or the lease. */
-    private boolean expectsRefusal = true;
 
     RelayLoop(
             OutboxTable table,
@@ -45,7 +51,9 @@ final class RelayLoop implements Runnable {
         this.settings = settings;
         this.traces = traces;
         this.outcomes = new Outcomes(table, wakeup);
-        this.backlogs = new Backlogs(table, outcomes::isLate);
+        this.poller = new Poller(table.tables(), lease, settings.pollInterval(), System::nanoTime);
+        this.planner = new Planner(settings.pollInterval(), System::nanoTime);
+        this.backlogs = new Backlogs(table, poller::scopeOfBatches, key -> outcomes.isLate(key) || poller.isHeld(key));
     }
 
     @Override
@@ -54,12 +62,14 @@ final class RelayLoop implements Runnable {
             while (!isStopped) {
                 relay();
                 if (!isStopped) {
-                    wakeup.await(settings.pollInterval());
+                    wakeup.await(planner.untilNextPoll());
                 }
             }
             finish();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            table.tables().narrowTo(Scope.WHOLE_TABLE);
         }
     }
 
@@ -68,18 +78,18 @@ final class RelayLoop implements Runnable {
         wakeup.signal();
     }
 
-    /** A pass follows each release, for the rows of instances that were refused the lease: they do not ask again. */
     private void relay() throws InterruptedException {
         try {
             boolean hasMore = true;
             while (hasMore && !isStopped) {
-                hasMore = pass() || lease.release();
+                hasMore = step();
             }
             if (isFailing) {
                 isFailing = false;
                 log.info("The outbox's relay works again");
             }
         } catch (RuntimeException | OutOfMemoryError e) {
+            postpone();
             if (!isFailing) {
                 isFailing = true;
                 log.warn("The outbox's relay has failed, and keeps trying; no row is lost", e);
@@ -87,57 +97,135 @@ final class RelayLoop implements Runnable {
         }
     }
 
-    /** Gives each key a turn; returns whether any row was due, and could be attempted. */
-    private boolean pass() throws InterruptedException {
+    /** Polls, and acts on the result; returns whether to poll again at once. */
+    private boolean step() throws InterruptedException {
+        Collection<Wakeup.OwnRow> own = planner.prepare(wakeup);
         outcomes.write();
-        if (expectsRefusal && (table.isEmpty() || !mayPublish())) {
+        long polledAt = System.nanoTime();
+        Poll poll = poller.poll(own);
+        Planner.Plan plan = planner.plan(poll);
+        if (plan instanceof Planner.SendAll all) {
+            return sendAll(all.mayOverlap());
+        }
+        if (lease.isHeld()) { // since a failure
+            return sendAll(false);
+        }
+        if (plan instanceof Planner.SendOwn send) {
+            return !send.rows().isEmpty() && sendOwn(send.rows(), polledAt);
+        }
+        leaveToHolder();
+        return false;
+    }
+
+    /** The rows count as current for as long as they would under the lease. */
+    private boolean sendOwn(List<OutboxRow> rows, long polledAt) throws InterruptedException {
+        if (!isConnected()) {
             return false;
         }
-        boolean hasWorked = false;
+        BooleanSupplier areCurrent =
+                () -> System.nanoTime() - polledAt < settings.lease().toNanos();
+        boolean isFinished = publish(rows, areCurrent).isEmpty();
+        if (!isFinished) {
+            planner.wantAnyRow();
+        }
+        outcomes.write();
+        return !isFinished;
+    }
+
+    /** A poll follows each release, for the rows of instances that have left them to this one. */
+    private boolean sendAll(boolean mayOverlap) throws InterruptedException {
+        if (!isConnected()) {
+            return lease.release();
+        }
+        if (mayOverlap) {
+            if (!acquireLease()) {
+                return false;
+            }
+            Thread.sleep(AFTER_TAKEOVER.toMillis());
+        }
+        Pass pass = pass();
+        while (pass == Pass.WORKED && !isStopped) {
+            if (poller.isOutdated()) {
+                poller.poll(List.of());
+            }
+            pass = pass();
+        }
+        if (pass != Pass.REFUSED) {
+            planner.forgetRows();
+        }
+        return !isStopped && lease.release();
+    }
+
+    private enum Pass {
+        WORKED,
+        NOTHING_DUE,
+        /** For lack of the connection or the lease. */
+        REFUSED
+    }
+
+    /** Gives each key a turn. */
+    private Pass pass() throws InterruptedException {
+        outcomes.write();
+        Pass result = Pass.NOTHING_DUE;
         OptionalLong next = OptionalLong.of(Long.MIN_VALUE);
         while (next.isPresent()) {
             Batch batch = backlogs.from(next.getAsLong());
             if (!batch.ids().isEmpty()) {
-                if (!mayPublish()) {
-                    return false;
+                if (!isConnected() || !acquireLease()) {
+                    return Pass.REFUSED;
                 }
-                publish(batch);
-                hasWorked = true;
+                backlogs.noteUnfinished(batch, publish(table.load(batch.ids()), lease::isValid));
+                outcomes.write();
+                result = Pass.WORKED;
             }
-            next = isStopped && hasWorked ? OptionalLong.empty() : batch.nextKeyHash();
+            next = isStopped && result == Pass.WORKED ? OptionalLong.empty() : batch.nextKeyHash();
         }
-        return hasWorked;
+        return result;
     }
 
-    private boolean mayPublish() throws InterruptedException {
-        expectsRefusal = true;
+    private boolean isConnected() {
         if (connections.getStatus() != Connection.Status.CONNECTED) {
             if (connections.isUnused()) {
                 connections.whenConnected().thenRun(wakeup::signal);
             }
+            postpone();
             return false;
         }
         connections.getConnection(); // waits for the declared streams, which must not use up the lease
-        if (!lease.acquire()) {
-            Thread.sleep(AFTER_REFUSAL.toMillis());
-            return false;
-        }
-        expectsRefusal = false;
         return true;
     }
 
-    private void publish(Batch batch) throws InterruptedException {
+    /** Leaves all rows to the next poll or signal. */
+    private void postpone() {
+        planner.forgetRows();
+        planner.wantAnyRow();
+    }
+
+    private boolean acquireLease() throws InterruptedException {
+        boolean isAcquired = lease.acquire();
+        if (!isAcquired) {
+            leaveToHolder();
+        }
+        return isAcquired;
+    }
+
+    private void leaveToHolder() throws InterruptedException {
+        planner.leaveToHolder();
+        Thread.sleep(AFTER_REFUSAL.toMillis());
+    }
+
+    private List<Round.Unfinished> publish(List<OutboxRow> rows, BooleanSupplier areCurrent)
+            throws InterruptedException {
         Producer producer = Producers.of(connections.getConnection(), connections.getJetStreamOptions());
         RowPublisher publisher = new RowPublisher(producer, settings.publishTimeout(), traces);
-        Round round = new Round(table.load(batch.ids()), publisher, outcomes, lease::isValid);
-        backlogs.noteUnfinished(batch, round.run());
-        outcomes.write();
+        return new Round(rows, publisher, outcomes, areCurrent).run();
     }
 
     /** Publishes one more batch, for the application's last commits, and leaves the rest to another instance or the next start. */
     private void finish() throws InterruptedException {
         try {
-            pass();
+            planner.wantAnyRow();
+            step();
             outcomes.awaitLate(LAST_RESPONSES);
             outcomes.write();
             lease.release();

@@ -47,15 +47,15 @@ final class Round {
 
     private final RowPublisher publisher;
     private final Outcomes outcomes;
-    private final BooleanSupplier hasLease;
+    private final BooleanSupplier areRowsCurrent;
     private final Map<Long, Key> keys = new LinkedHashMap<>();
     private final BlockingQueue<Attempt> answered = new LinkedBlockingQueue<>();
     private int inFlight;
 
-    Round(List<OutboxRow> rows, RowPublisher publisher, Outcomes outcomes, BooleanSupplier hasLease) {
+    Round(List<OutboxRow> rows, RowPublisher publisher, Outcomes outcomes, BooleanSupplier areRowsCurrent) {
         this.publisher = publisher;
         this.outcomes = outcomes;
-        this.hasLease = hasLease;
+        this.areRowsCurrent = areRowsCurrent;
         for (OutboxRow row : rows) {
             Key key = keys.computeIfAbsent(row.keyHash(), hash -> new Key());
             key.unsent.add(row);
@@ -97,9 +97,9 @@ final class Round {
         return unfinished;
     }
 
-    /** Without the lease a row may have been published so long ago that its stream has forgotten the id. */
+    /** After a pause that outlasts the lease, another relay may have published a row so long ago that its stream has forgotten the id. */
     private void send(Key key) {
-        while (!key.unsent.isEmpty() && hasLease.getAsBoolean()) {
+        while (!key.unsent.isEmpty() && areRowsCurrent.getAsBoolean()) {
             OutboxRow row = key.unsent.element();
             CompletableFuture<Outcome> outcome = publisher.publish(row, key.chain, key.inFlight.isEmpty());
             if (outcome == null) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -43,7 +44,7 @@ final class RowWriter {
         OutboxRows target = rows.apply(joined.tables());
         target.table().insert(joined.jdbc(), row);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Inserted(target.wakeup()));
+            TransactionSynchronizationManager.registerSynchronization(new Inserted(target.wakeup(), OwnRow.of(row)));
         }
     }
 
@@ -69,7 +70,7 @@ final class RowWriter {
             target.late().add(row);
         } else {
             database.commitAfterCompletion(jdbc -> target.table().insert(jdbc, row));
-            target.wakeup().signal();
+            target.wakeup().committed(OwnRow.of(row));
         }
     }
 
@@ -115,9 +116,11 @@ final class RowWriter {
     private final class Inserted extends Callbacks {
 
         private final Wakeup relay;
+        private final OwnRow row;
 
-        Inserted(Wakeup relay) {
+        Inserted(Wakeup relay, OwnRow row) {
             this.relay = relay;
+            this.row = row;
         }
 
         @Override
@@ -128,7 +131,7 @@ final class RowWriter {
                 database.commitAfterCompletion(jdbc -> {});
             }
             if (status != STATUS_ROLLED_BACK) {
-                relay.signal();
+                relay.committed(row);
             }
         }
     }

@@ -28,7 +28,7 @@ public record TableNames(@Nullable String schema, String prefix, List<String> fa
             throw new IllegalArgumentException("The outbox's schema is '" + schema
                     + "', but must be 1 to 63 letters, digits, '_', '$' or '-', without quotes");
         }
-        if (!PREFIX.matcher(prefix).matches()) {
+        if (!isPrefix(prefix)) {
             throw new IllegalArgumentException("The outbox's table prefix is '" + prefix
                     + "', but must be up to 51 ASCII letters, digits or '_', and not begin with a digit");
         }
@@ -38,5 +38,9 @@ public record TableNames(@Nullable String schema, String prefix, List<String> fa
     /** Creates names without fallback schemas. */
     public TableNames(@Nullable String schema, String prefix) {
         this(schema, prefix, List.of());
+    }
+
+    static boolean isPrefix(String text) {
+        return PREFIX.matcher(text).matches();
     }
 }

@@ -31,6 +31,8 @@ final class Tables {
     /** A migration may create the tables after this object. Until then, each use of a connection looks for them. */
     private volatile boolean isFound;
 
+    private volatile Scope scope = Scope.WHOLE_TABLE;
+
     /** Connects to find out which database it is, and where the tables are. */
     Tables(DataSource dataSource, TableNames names) {
         this.dataSource = dataSource;
@@ -100,11 +102,19 @@ final class Tables {
         List<String> missing = missingTables();
         if (!missing.isEmpty()) {
             throw new NatsException(
-                    "The outbox needs the tables " + missing + ", which do not exist or may not be read. Add classpath:"
+                    "The outbox needs the tables " + missing
+                            + ", which do not exist or may not be read. If they have another schema or prefix, set"
+                            + " nats.outbox.schema or nats.outbox.table-prefix. To create them, add classpath:"
                             + dialect.location() + " to spring.flyway.locations, include " + Dialect.RESOURCES
                             + "changelog.xml in your Liquibase changelog, or set nats.outbox.initialize-schema=always",
                     null);
         }
+        isFound = true; // also if the catalog does not show them, as with synonyms
+    }
+
+    /** Warns of rows in tables with another schema or prefix, and returns those tables. */
+    List<String> warnOfOtherTables() {
+        return autoCommit(jdbc -> new OtherTables(jdbc, current).warnOfRows());
     }
 
     private List<String> missingTables() {
@@ -138,6 +148,15 @@ final class Tables {
 
     String inbox() {
         return current.inbox();
+    }
+
+    /** Where the outbox's rows are, as far as a running relay has found out. */
+    Scope scope() {
+        return scope;
+    }
+
+    void narrowTo(Scope known) {
+        scope = known;
     }
 
     /** A query for about the number of the inbox's rows, which does not read them. */

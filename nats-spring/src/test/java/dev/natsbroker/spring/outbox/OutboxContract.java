@@ -32,7 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What outbox and inbox do on every database. */
-abstract class OutboxContract extends ReleasedTablesContract {
+abstract class OutboxContract extends RelayContract {
 
     private static void onAnotherThread(Runnable work) {
         assertThat(CompletableFuture.runAsync(work, task -> new Thread(task).start()))

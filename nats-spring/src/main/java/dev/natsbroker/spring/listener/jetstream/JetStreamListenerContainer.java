@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -223,13 +222,6 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
             failedMessages.clear();
         });
         log.info("Listener '{}' replays the {} from {}", getId(), consumer.describe(), time);
-    }
-
-    /** @hidden */
-    @API(status = API.Status.INTERNAL)
-    @Override
-    public boolean receivesOnEveryInstance() {
-        return consumer.mode() == DeliveryMode.ORDERED;
     }
 
     @Override

@@ -26,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -266,13 +265,6 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
         Run running = run;
         Long began = running == null ? null : running.callBegan;
         return began == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - began);
-    }
-
-    /** @hidden */
-    @API(status = API.Status.INTERNAL)
-    @Override
-    public boolean receivesOnEveryInstance() {
-        return true;
     }
 
     @Override
