@@ -10,6 +10,7 @@ import dev.natsbroker.spring.outbox.JdbcInbox;
 import dev.natsbroker.spring.outbox.JdbcOutbox;
 import dev.natsbroker.spring.outbox.OutboxDatabase;
 import dev.natsbroker.spring.outbox.OutboxRelay;
+import dev.natsbroker.spring.outbox.OutboxTenants;
 import dev.natsbroker.spring.outbox.RelaySettings;
 import dev.natsbroker.spring.outbox.TableNames;
 import dev.natsbroker.spring.outbox.TraceScope;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -104,6 +106,7 @@ public final class NatsOutboxAutoConfiguration {
         @DependsOnDatabaseInitialization
         JdbcOutbox natsOutbox(
                 OutboxDatabase database,
+                ObjectProvider<OutboxTenants> tenants,
                 NatsProperties properties,
                 NatsConnectionFactory connections,
                 ObjectProvider<ObservationRegistry> registry,
@@ -112,6 +115,7 @@ public final class NatsOutboxAutoConfiguration {
                 throw unusable("nats.after-commit is core, and a row can only be deleted when a stream has"
                         + " acknowledged it; remove one of the two");
             }
+            tenants.ifAvailable(database::setTenants);
             InitializeSchema mode = properties.getOutbox().getInitializeSchema();
             if (mode == InitializeSchema.ALWAYS || (mode == InitializeSchema.EMBEDDED && database.isInMemory())) {
                 database.createTables();
@@ -124,6 +128,13 @@ public final class NatsOutboxAutoConfiguration {
                             registry.getIfUnique(() -> ObservationRegistry.NOOP),
                             convention.getIfUnique(),
                             connections.getName()));
+        }
+
+        /** Last, because a manager may depend on beans that publish. */
+        @Bean
+        SmartInitializingSingleton natsOutboxTransactionManagers(
+                OutboxDatabase database, ObjectProvider<PlatformTransactionManager> managers) {
+            return () -> managers.stream(ObjectProvider.UNFILTERED).forEach(database::follow);
         }
 
         @Bean

@@ -2,8 +2,11 @@ package dev.natsbroker.autoconfigure.health;
 
 import dev.natsbroker.spring.outbox.Backlog;
 import dev.natsbroker.spring.outbox.JdbcOutbox;
+import dev.natsbroker.spring.outbox.OutboxRows;
 import dev.natsbroker.spring.outbox.ParkedMessage;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
@@ -29,22 +32,27 @@ final class NatsOutboxHealthIndicator extends AbstractHealthIndicator {
                 .withDetail("parked", backlog.parked().count());
         if (backlog.parked().count() > 0) {
             health.down()
-                    .withDetail("reason", "Rows are parked; retry or discard them")
-                    .withDetail(
-                            "oldestParked",
-                            outbox.parked(SHOWN_ROWS).stream()
-                                    .map(NatsOutboxHealthIndicator::describe)
-                                    .toList());
+                    .withDetail("reason", "Rows are parked; retry or discard them, as with /actuator/natsoutbox")
+                    .withDetail("oldestParked", oldestParked());
         } else if (backlog.waiting().oldest().compareTo(maxDelay) > 0) {
             health.down()
                     .withDetail(
                             "reason",
                             "A row has waited for more than " + maxDelay
-                                    + "; see the connection's health, and the column 'reason' of nats_outbox");
+                                    + "; see the connection's health, and the column 'reason' of the outbox's table");
         }
     }
 
-    private static String describe(ParkedMessage row) {
-        return "Row " + row.id() + " to '" + row.subject() + "': " + row.reason();
+    private List<String> oldestParked() {
+        Map<String, OutboxRows> databases = outbox.databases();
+        return databases.entrySet().stream()
+                .flatMap(database -> database.getValue().parked(SHOWN_ROWS).stream()
+                        .map(row -> describe(row, databases.size() == 1 ? "" : " of '" + database.getKey() + "'")))
+                .limit(SHOWN_ROWS)
+                .toList();
+    }
+
+    private static String describe(ParkedMessage row, String database) {
+        return "Row " + row.id() + database + " to '" + row.subject() + "': " + row.reason();
     }
 }

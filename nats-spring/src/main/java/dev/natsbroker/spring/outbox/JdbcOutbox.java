@@ -70,14 +70,26 @@ public final class JdbcOutbox implements Outbox {
      * @throws RuntimeException if one of the databases cannot be read
      */
     public Backlog backlog() {
-        unavailableTenants().forEach((tenant, cause) -> {
-            throw new NatsException(
-                    "The outbox of the tenant '" + tenant + "' cannot be opened: " + cause.getMessage(), cause);
+        unavailableTenants().forEach((name, cause) -> {
+            throw unreadable(name, cause);
         });
-        return databases().values().stream()
-                .map(OutboxRows::backlog)
+        return databases().entrySet().stream()
+                .map(each -> backlogOf(each.getKey(), each.getValue()))
                 .reduce(Backlog::plus)
                 .orElseThrow();
+    }
+
+    private static Backlog backlogOf(String name, OutboxRows rows) {
+        try {
+            return rows.backlog();
+        } catch (RuntimeException e) {
+            throw name.equals(Databases.DEFAULT) ? e : unreadable(name, e);
+        }
+    }
+
+    private static NatsException unreadable(String tenant, RuntimeException cause) {
+        return new NatsException(
+                "The outbox of the tenant '" + tenant + "' cannot be read: " + cause.getMessage(), cause);
     }
 
     /**

@@ -13,7 +13,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class H2OutboxTest extends OutboxContract {
     @Override
     String url() {
-        return "jdbc:h2:mem:outbox;LOCK_TIMEOUT=60000";
+        return "jdbc:h2:mem:outbox;LOCK_TIMEOUT=60000;DB_CLOSE_DELAY=-1";
     }
 
     @ParameterizedTest

@@ -32,7 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What outbox and inbox do on every database. */
-abstract class OutboxContract extends RelayContract {
+abstract class OutboxContract extends TransactionPhasesContract {
 
     private static void onAnotherThread(Runnable work) {
         assertThat(CompletableFuture.runAsync(work, task -> new Thread(task).start()))

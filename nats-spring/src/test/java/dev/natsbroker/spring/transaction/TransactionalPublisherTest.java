@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -334,5 +336,58 @@ class TransactionalPublisherTest {
         // then
         assertThat(subscription.nextMessage(LIMIT).getData()).containsExactly(1);
         assertThat(subscription.nextMessage(LIMIT).getData()).isEmpty();
+    }
+
+    /** As Spring calls a {@code @TransactionalEventListener}. */
+    private static void afterCompletion(Runnable listener) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                listener.run();
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepAListenersOwnTransactionApartFromTheOneThatHasEnded(boolean commits) throws Exception {
+        // given
+        TransactionTemplate own = new TransactionTemplate(new EmptyTransactions());
+        own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+        // when
+        transaction.executeWithoutResult(outer -> {
+            afterCompletion(() -> own.executeWithoutResult(inner -> {
+                publisher.publish("tx.a", "inner");
+                if (commits) {
+                    inner.setRollbackOnly();
+                }
+            }));
+            publisher.publish("tx.a", "outer");
+            if (!commits) {
+                outer.setRollbackOnly();
+            }
+        });
+
+        // then
+        assertThat(published()).containsExactly(commits ? "outer" : "inner");
+    }
+
+    @Test
+    void shouldReportWhatAnEventListenerCannotPublish() {
+        // given
+        List<Message> reported = new ArrayList<>();
+        TransactionalPublisher failing = new TransactionalPublisher(
+                message -> {
+                    throw new IOException("no connection");
+                },
+                new PayloadConverters(),
+                (unpublished, cause) -> reported.addAll(unpublished));
+
+        // when
+        transaction.executeWithoutResult(status -> afterCompletion(() -> failing.publish("tx.a", "1")));
+
+        // then
+        assertThat(reported).extracting(Message::getSubject).containsExactly("tx.a");
     }
 }
