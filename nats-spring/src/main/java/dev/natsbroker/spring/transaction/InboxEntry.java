@@ -21,7 +21,15 @@ public final class InboxEntry {
     private final Predicate<Throwable> namesFailedMessages;
     private final List<Integer> repeats = new ArrayList<>();
     private boolean isUnavailable;
-    private Runnable afterMethod = () -> {};
+    private Finisher finisher = returned -> returned;
+
+    /** Runs in the transaction when the method has returned, and prevents the commit if it throws. */
+    @FunctionalInterface
+    public interface Finisher {
+        /** Returns the method's result, after waiting for it if {@code returned} is asynchronous. */
+        @Nullable
+        Object finish(@Nullable Object returned) throws Exception;
+    }
 
     /**
      * Creates the entry of a message or a batch.
@@ -52,9 +60,9 @@ public final class InboxEntry {
         return isUnavailable;
     }
 
-    /** Sets a check that runs when the method has returned, and prevents the commit if it throws. */
-    public void setCheck(Runnable check) {
-        afterMethod = check;
+    /** Sets what runs between the method and the commit. */
+    public void setFinisher(Finisher finisher) {
+        this.finisher = finisher;
     }
 
     Inbox inbox() {
@@ -85,11 +93,14 @@ public final class InboxEntry {
         }
     }
 
-    void complete(Inbox.Transaction transaction, @Nullable Object result) {
-        afterMethod.run();
+    /** Writes and returns the method's result. */
+    @Nullable
+    Object complete(Inbox.Transaction transaction, @Nullable Object returned) throws Exception {
+        Object result = finisher.finish(returned);
         if (result != null) {
             results.accept(transaction, result);
         }
+        return result;
     }
 
     /** Ends a transaction before the method is called. */

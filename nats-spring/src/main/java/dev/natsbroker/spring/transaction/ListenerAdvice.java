@@ -9,7 +9,6 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.interceptor.CacheInterceptor;
 
@@ -68,9 +67,6 @@ public final class ListenerAdvice {
      * @throws IllegalArgumentException if the listener has an inbox that does not fit the method's transaction
      */
     public static ListenerAdvice of(Listener listener, Object bean, Method method) {
-        if (listener.inbox == null && !(bean instanceof Advised)) {
-            return NONE;
-        }
         ListenerProxy proxy = new ListenerProxy(bean, method);
         ListenerProxy.Place place = null;
         DeclaredTransaction declared = null;
@@ -90,6 +86,14 @@ public final class ListenerAdvice {
                     declared == null ? DeclaredTransaction.ofAnnotations(method, proxy.targetClass()) : declared);
         }
         boolean isDetached = method.getReturnType() == void.class && proxy.has(ListenerProxy::isAsync);
+        if (listener.acknowledges) {
+            if (method.getReturnType() == void.class && !isDetached && proxy.isAnnotatedAsync()) {
+                warnOfUnknownAdvice(listener, method, "@Async", "before it is handled");
+            }
+            if (listener.inbox == null && declared == null && isAnnotatedToBegin(method, proxy.targetClass())) {
+                warnOfUnknownAdvice(listener, method, "@Transactional", "after a rollback without an exception");
+            }
+        }
         boolean matters =
                 isDetached ? listener.acknowledges : listener.inbox != null || (declared != null && declared.begins());
         if (!matters) {
@@ -107,6 +111,23 @@ public final class ListenerAdvice {
         }
         return new ListenerAdvice(
                 listener.id, proxy.exists(), declared, isDetached, proxy.has(CacheInterceptor.class::isInstance));
+    }
+
+    private static boolean isAnnotatedToBegin(Method method, Class<?> targetClass) {
+        DeclaredTransaction annotated =
+                TransactionOutcomes.SPRING_TX ? DeclaredTransaction.ofAnnotations(method, targetClass) : null;
+        return annotated != null && annotated.begins();
+    }
+
+    private static void warnOfUnknownAdvice(Listener listener, Method method, String annotation, String when) {
+        log.warn(
+                "Listener '{}' finds no proxy that applies {} to {}. If something else applies it, a message is acknowledged {}."
+                        + " Enable the annotation in mode PROXY, with a proxy that is neither frozen nor opaque and a method"
+                        + " that is neither private nor final, or remove it",
+                listener.id,
+                annotation,
+                method.getName(),
+                when);
     }
 
     private static void requireFit(String listenerId, Inbox inbox, @Nullable DeclaredTransaction declared) {

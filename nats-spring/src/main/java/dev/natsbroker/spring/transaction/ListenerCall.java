@@ -181,7 +181,7 @@ final class ListenerCall {
         } catch (Throwable e) {
             throw asException(e);
         }
-        used.complete(transaction, recordedResult);
+        recordedResult = used.complete(transaction, recordedResult);
     }
 
     private static Exception asException(Throwable failure) {

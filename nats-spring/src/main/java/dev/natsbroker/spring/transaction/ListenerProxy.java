@@ -20,6 +20,8 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
 
 /**
  * The advice around a listener method, in one proxy or in nested ones, and the advice that the container adds to it. What is added acts only on
@@ -85,6 +87,12 @@ final class ListenerProxy {
     /** Whether the method has advice of some kind. */
     boolean has(Predicate<Advice> kind) {
         return places().stream().map(place -> place.advisor().getAdvice()).anyMatch(kind);
+    }
+
+    /** Whether the method or its class has {@code @Async}, whatever applies it. */
+    boolean isAnnotatedAsync() {
+        return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(targetClass, Async.class);
     }
 
     static boolean isAsync(Advice advice) {

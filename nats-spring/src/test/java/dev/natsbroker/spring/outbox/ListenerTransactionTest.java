@@ -2,12 +2,16 @@ package dev.natsbroker.spring.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.natsbroker.spring.annotation.JetStreamHandler;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.ListenerContext;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
+import dev.natsbroker.spring.transaction.ListenerAdvice;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
@@ -192,6 +197,16 @@ class ListenerTransactionTest extends ListenerFixture {
         }
     }
 
+    static class HidesAStageWithInbox extends Writer {
+        @Transactional
+        @JetStreamListener(stream = "IN", consumer = "c", retryDelay = "1ms", deadLetter = "dead.c", inbox = "true")
+        Object on(String name) {
+            return write(name)
+                    ? Mono.error(new IllegalStateException(name))
+                    : Mono.empty().toFuture();
+        }
+    }
+
     static class RetriesWithInbox extends FailsOnce {
         @Retryable(delay = 1)
         @JetStreamListener(
@@ -277,6 +292,7 @@ class ListenerTransactionTest extends ListenerFixture {
                 DetachedWithInbox.class,
                 MarksOnAnotherThread.class,
                 ReturnsAPlainFuture.class,
+                HidesAStageWithInbox.class,
                 RetriesWithInbox.class,
                 ThrowsChecked.class,
                 NeedsATransaction.class,
@@ -317,6 +333,23 @@ class ListenerTransactionTest extends ListenerFixture {
         run(SecondProxy.class, MarksWithInbox.class);
 
         assertThat(effects()).containsExactly("tea");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Marks.class, Detached.class})
+    void shouldWarnOfAnAnnotationThatNoProxyApplies(Class<?> listener) {
+        Logger log = (Logger) LoggerFactory.getLogger(ListenerAdvice.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+
+        try {
+            start(beans -> beans.register(listener)).close();
+        } finally {
+            log.detachAppender(lines);
+        }
+
+        assertThat(lines.list).singleElement().asString().contains("finds no proxy");
     }
 
     static class Observes {

@@ -62,6 +62,32 @@ class RolledBackBatchTest extends ListenerFixture {
         }
     }
 
+    static class DiscardsInTemplate extends Writer {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "2")
+        void on(List<String> names) {
+            template.executeWithoutResult(status -> {
+                writeAll(names);
+                status.setRollbackOnly();
+            });
+        }
+    }
+
+    @Test
+    void shouldAcknowledgeABatchWhoseCodeRollsBackItselfAndReturns() throws Exception {
+        publish("tea", "milk");
+
+        run(DiscardsInTemplate.class);
+
+        assertThat(calls()).containsExactly(List.of("tea", "milk"));
+        assertThat(effects()).isEmpty();
+    }
+
     static class NamesInTemplate extends Batches {
         @JetStreamListener(
                 stream = "IN",

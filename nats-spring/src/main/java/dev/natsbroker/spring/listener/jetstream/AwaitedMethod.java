@@ -61,28 +61,33 @@ final class AwaitedMethod {
             }
             throw e;
         } finally {
-            for (Delivery delivery : held) {
-                delivery.releaseAck(committed);
-            }
+            Delivery.releaseAcks(held, committed);
         }
     }
 
-    /** A method that returns early because the timeout has interrupted it must not be recorded as done. */
+    /**
+     * A method must not be recorded as done while its result is pending, or if it has returned early because the timeout has interrupted it. In
+     * a proxy the inbox commits before {@link #invoke} sees the result.
+     */
     private @Nullable Object invokeInTime(ListenerMessage message, @Nullable InboxEntry entry) throws Exception {
-        Duration limit = timeout;
-        if (entry != null && limit != null) {
+        if (entry != null) {
             long started = System.nanoTime();
-            entry.setCheck(() -> {
-                if (System.nanoTime() - started >= limit.toNanos()) {
-                    throw new ListenerTimeoutException(listenerId, limit);
+            entry.setFinisher(returned -> {
+                Object result = awaitIfStage(AsyncResults.adapt(awaitIfPlain(returned)));
+                if (timeout != null && System.nanoTime() - started >= timeout.toNanos()) {
+                    throw new ListenerTimeoutException(listenerId, timeout);
                 }
+                return result;
             });
         }
         return invoke(message);
     }
 
     private @Nullable Object invoke(ListenerMessage message) throws Exception {
-        Object result = invoker.invoke(message);
+        return awaitIfStage(invoker.invoke(message));
+    }
+
+    private static @Nullable Object awaitIfStage(@Nullable Object result) throws Exception {
         if (!(result instanceof CompletionStage<?> stage)) {
             return result;
         }

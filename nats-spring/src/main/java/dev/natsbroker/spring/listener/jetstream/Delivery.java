@@ -36,7 +36,7 @@ final class Delivery implements Ack {
     private volatile boolean settled;
     private volatile DeferredAck deferred = DeferredAck.NONE;
 
-    /** Whether an ack waits for {@link #releaseAck}. Changed under the lock. */
+    /** Whether an ack waits for {@link #releaseAcks}. Changed under the lock. */
     private volatile boolean holdsAck;
 
     /** The time of the delivery or the last progress signal, or when the delay of a nak ends. */
@@ -144,21 +144,28 @@ final class Delivery implements Ack {
         }
     }
 
-    /** Defers an ack from any thread until {@link #releaseAck}. */
+    /** Defers an ack from any thread until {@link #releaseAcks}. */
     void holdAck() {
         holdsAck = true;
     }
 
-    /** Sends or drops the ack that was called since {@link #holdAck}. */
-    void releaseAck(boolean committed) {
+    /** Sends or drops the acks that were called since {@link #holdAck}. All holds end first, because sending may fail. */
+    static void releaseAcks(List<Delivery> held, boolean committed) {
+        if (held.isEmpty()) {
+            return;
+        }
+        held.forEach(Delivery::endHold);
+        List<Delivery> waiting = held.stream().filter(Delivery::awaitsCommit).toList();
+        boolean confirmed = waiting.stream().anyMatch(each -> each.deferred == DeferredAck.WAITING_TO_BE_CONFIRMED);
+        endDeferredAcks(waiting, committed, confirmed);
+    }
+
+    private void endHold() {
         lock.lock();
         try {
             holdsAck = false;
         } finally {
             lock.unlock();
-        }
-        if (awaitsCommit()) {
-            endDeferredAcks(List.of(this), committed, deferred == DeferredAck.WAITING_TO_BE_CONFIRMED);
         }
     }
 
