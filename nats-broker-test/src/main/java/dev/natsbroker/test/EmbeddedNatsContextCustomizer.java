@@ -37,6 +37,7 @@ record EmbeddedNatsContextCustomizer(EmbeddedSettings settings) implements Conte
                             Map.of("local.mqtt.port", account.broker().mqttPort())));
         }
         account.outbox().watch(beans);
+        beans.addBeanPostProcessor(new OutboxGuard(context.getEnvironment()));
         beans.registerSingleton("embeddedNats", account);
         beans.registerSingleton("natsFaults", account.faults());
         beans.registerSingleton("natsAssertions", account.assertions());

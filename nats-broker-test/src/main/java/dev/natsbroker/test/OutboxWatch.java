@@ -2,10 +2,12 @@ package dev.natsbroker.test;
 
 import dev.natsbroker.spring.outbox.JdbcOutbox;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -16,6 +18,9 @@ final class OutboxWatch {
     /** Bounded, because a test may keep the relay from the broker on purpose. */
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(5);
 
+    /** Far below a pool's timeout: a test may have stopped the database, or hold its only connection. */
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
+
     /** Spring is optional: only this class refers to it. */
     private record Application(BeanFactory beans) {
         boolean hasOutbox() {
@@ -25,7 +30,14 @@ final class OutboxWatch {
         }
 
         long waitingRows() {
-            return beans.getBean(JdbcOutbox.class).backlog().waiting().count();
+            JdbcOutbox outbox = beans.getBean(JdbcOutbox.class);
+            SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("nats-test-outbox-");
+            threads.setDaemon(true);
+            return CompletableFuture.supplyAsync(
+                            () -> outbox.backlog().waiting().count(), threads)
+                    .orTimeout(COUNT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(unreadable -> 0L)
+                    .join();
         }
 
         boolean isInTransaction() {
@@ -48,7 +60,7 @@ final class OutboxWatch {
         return withOutbox() != null;
     }
 
-    /** The committed rows that are not parked; 0 without an outbox. */
+    /** The committed rows that are not parked; 0 without an outbox, or if it cannot be read. */
     long waitingRows() {
         Application current = withOutbox();
         return current == null ? 0 : current.waitingRows();

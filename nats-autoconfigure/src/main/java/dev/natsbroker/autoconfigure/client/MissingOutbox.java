@@ -50,7 +50,8 @@ final class MissingOutbox {
 
     static InvalidNatsPropertiesException notConfigured() {
         return NatsOutboxAutoConfiguration.unusable("there is no outbox; write the value as true, do not exclude"
-                + " NatsOutboxAutoConfiguration, and add @AutoConfigureNats to a test slice");
+                + " NatsOutboxAutoConfiguration, and add @AutoConfigureNats to a test slice. In a slice without a"
+                + " database, set nats.outbox.enabled=false");
     }
 
     private static boolean hasOutboxProperties(Environment environment) {

@@ -7,6 +7,7 @@ import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.JdbcOutbox;
 import dev.natsbroker.spring.outbox.R2dbcOutbox;
+import dev.natsbroker.spring.transaction.ReactiveTransactionalPublisher;
 import io.micrometer.observation.ObservationRegistry;
 import io.r2dbc.spi.ConnectionFactory;
 import javax.sql.DataSource;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -24,6 +26,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.r2dbc.connection.R2dbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Configuration for an outbox that is written through R2DBC. It looks at the application's beans when its own are made: conditions would need an
@@ -81,6 +84,24 @@ class NatsR2dbcOutboxConfiguration {
                         registry.getIfUnique(() -> ObservationRegistry.NOOP),
                         convention.getIfUnique(),
                         connections.getName()));
+    }
+
+    /** Otherwise lazy initialization would hide listeners from their check, and make the outbox on the first request's event loop. */
+    @Bean
+    static LazyInitializationExcludeFilter natsReactivePublisherUsers() {
+        return (name, definition, type) -> {
+            try {
+                return holdsPublisher(type) || ReactiveListeners.areIn(type);
+            } catch (
+                    IllegalStateException
+                            e) { // its members refer to a missing class, so Spring finds no listeners either
+                return false;
+            }
+        };
+    }
+
+    private static boolean holdsPublisher(Class<?> type) {
+        return ReflectionUtils.findField(type, null, ReactiveTransactionalPublisher.class) != null;
     }
 
     /** Making the outbox blocks, so where it is going to be needed it is made at the start, also with lazy initialization. */

@@ -79,7 +79,7 @@ class NatsTransactionConfiguration {
             if (outbox == null) {
                 throw withoutOutbox(properties, context);
             }
-            Beans.whenComplete(context, () -> BeforeCommitListeners.refuseAround(PUBLISHER, context.getBeanFactory()));
+            Beans.whenComplete(context, () -> ReactiveListeners.refuseAround(PUBLISHER, context.getBeanFactory()));
             return new ReactiveTransactionalPublisher(outbox, converters);
         }
 

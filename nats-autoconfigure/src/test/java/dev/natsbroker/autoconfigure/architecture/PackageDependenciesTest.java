@@ -98,7 +98,7 @@ class PackageDependenciesTest {
         onlyIn(
                 "org.springframework.transaction..",
                 "client.NatsTransactionConfiguration",
-                "client.BeforeCommitListeners",
+                "client.ReactiveListeners",
                 "client.MissingOutbox",
                 "client.NatsR2dbcOutboxConfiguration",
                 "client.RelayAccess",

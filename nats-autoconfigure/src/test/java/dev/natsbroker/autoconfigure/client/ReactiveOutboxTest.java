@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -36,8 +37,12 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
@@ -157,26 +162,60 @@ class ReactiveOutboxTest {
                 contextRunner.withClassLoader(new FilteredClassLoader("com.zaxxer")), "add spring-boot-starter-jdbc");
     }
 
+    private ApplicationContextRunner withBothKinds() {
+        DataSource dataSource = new DriverManagerDataSource(jdbcUrl, "sa", "");
+        return contextRunner
+                .withBean(DataSource.class, () -> dataSource)
+                .withBean(PlatformTransactionManager.class, () -> new JdbcTransactionManager(dataSource));
+    }
+
+    private static ApplicationContextRunner lazy(ApplicationContextRunner runner) {
+        return runner.withInitializer(
+                context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()));
+    }
+
+    @Test
+    void shouldRefuseReactiveListenersThatDoNotWaitForACommit() {
+        ApplicationContextRunner runner = contextRunner.withBean(Checkout.class);
+
+        assertFails(runner.withBean(Fallback.class), "does not wait for a commit");
+        assertFails(lazy(runner).withBean(Immediate.class), "does not wait for a commit");
+    }
+
+    @Test
+    void shouldMakeTheOutboxAtTheStartDespiteLazyInitialization() {
+        lazy(withBothKinds())
+                .withBean(Checkout.class)
+                .run(context -> assertThat(context.getBeanFactory().containsSingleton("natsR2dbcOutbox"))
+                        .isTrue());
+    }
+
+    @Test
+    void shouldPublishFromListenersAfterABlockingTransaction() {
+        withBothKinds().withBean(AfterBlocking.class).run(context -> {
+            new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                    .executeWithoutResult(status -> context.publishEvent(new Placed(name)));
+
+            assertThat(awaitStored(context, 2)).containsExactlyInAnyOrder("async", "reactive");
+        });
+    }
+
     @Test
     void shouldWantABlockingTransactionWhereThereAreBothKinds() {
-        DataSource dataSource = new DriverManagerDataSource(jdbcUrl, "sa", "");
-        contextRunner
-                .withBean(DataSource.class, () -> dataSource)
-                .withBean(PlatformTransactionManager.class, () -> new JdbcTransactionManager(dataSource))
-                .run(context -> {
-                    TransactionalPublisher blocking = context.getBean(TransactionalPublisher.class);
+        withBothKinds().run(context -> {
+            TransactionalPublisher blocking = context.getBean(TransactionalPublisher.class);
 
-                    assertThatThrownBy(() -> blocking.publish(name, "refused"))
-                            .hasMessageContaining("Use ReactiveTransactionalPublisher, or @Transactional");
-                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-                            .executeWithoutResult(status -> blocking.publish(name, "blocking"));
-                    context.getBean(ReactiveTransactionalPublisher.class)
-                            .publish(name, "reactive")
-                            .block(LIMIT);
+            assertThatThrownBy(() -> blocking.publish(name, "refused"))
+                    .hasMessageContaining("Use ReactiveTransactionalPublisher, or @Transactional");
+            new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                    .executeWithoutResult(status -> blocking.publish(name, "blocking"));
+            context.getBean(ReactiveTransactionalPublisher.class)
+                    .publish(name, "reactive")
+                    .block(LIMIT);
 
-                    assertThat(awaitStored(context, 2)).containsExactly("blocking", "reactive");
-                    assertThat(context.getBean(Inbox.class)).isNotNull();
-                });
+            assertThat(awaitStored(context, 2)).containsExactly("blocking", "reactive");
+            assertThat(context.getBean(Inbox.class)).isNotNull();
+        });
     }
 
     @ParameterizedTest
@@ -259,6 +298,51 @@ class ReactiveOutboxTest {
         @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
         Mono<Void> on(Placed order) {
             return checkout.place(order.id(), true);
+        }
+    }
+
+    static class Immediate {
+        @Autowired
+        Checkout checkout;
+
+        @EventListener
+        Mono<Void> on(Placed order) {
+            return checkout.place(order.id(), true);
+        }
+    }
+
+    static class Fallback {
+        @Autowired
+        Checkout checkout;
+
+        @TransactionalEventListener(fallbackExecution = true)
+        Mono<Void> on(Placed order) {
+            return checkout.place(order.id(), true);
+        }
+    }
+
+    @EnableAsync
+    static class AfterBlocking {
+        @Autowired
+        TransactionalPublisher blocking;
+
+        @Autowired
+        ReactiveTransactionalPublisher reactive;
+
+        @Async
+        @TransactionalEventListener
+        public void later(Placed order) {
+            blocking.publish(order.id(), "async");
+        }
+
+        @TransactionalEventListener
+        public Mono<Void> committed(Placed order) {
+            return reactive.publish(order.id(), "reactive");
+        }
+
+        @EventListener(ContextRefreshedEvent.class)
+        public Mono<Void> started() {
+            return Mono.empty();
         }
     }
 

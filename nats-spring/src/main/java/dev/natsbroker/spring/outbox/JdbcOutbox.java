@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes messages to the table {@code nats_outbox} on the connection of the caller's transaction, or else in a transaction of its own. An
@@ -125,6 +127,16 @@ public final class JdbcOutbox implements Outbox {
     /** Deletes a parked message of the default database, so that its key continues; returns false if none has this id. */
     public boolean discard(long id) {
         return defaultRows().discard(id);
+    }
+
+    /**
+     * Identifies the default database's table within this process; null if it is in memory. May contain a password.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public @Nullable String persistentLocation() {
+        return database.isInMemory() ? null : database.location();
     }
 
     private OutboxRows defaultRows() {

@@ -23,6 +23,7 @@ public final class OutboxDatabase {
     private final DataSource dataSource;
     private final PlatformTransactionManager transactionManager;
     private final JdbcTemplate joining;
+    private final TableNames names;
     private final Tables tables;
     private final Databases databases;
     private final Transactions transactions;
@@ -48,6 +49,7 @@ public final class OutboxDatabase {
                 : dataSource;
         this.transactionManager = transactionManager;
         this.joining = new JdbcTemplate(this.dataSource);
+        this.names = names;
         this.tables = new Tables(this.dataSource, names);
         this.databases = new Databases(this.dataSource, tables);
         this.transactions = new Transactions(this.dataSource);
@@ -95,6 +97,11 @@ public final class OutboxDatabase {
         tables.require();
         tables.warnOfOtherTables();
         databases.refresh();
+    }
+
+    String location() {
+        return onConnection(connection -> connection.getMetaData().getURL() + " " + connection.getCatalog() + " "
+                + connection.getSchema() + " " + names);
     }
 
     Tables tables() {

@@ -37,8 +37,11 @@ final class R2dbcTransactions {
 
     /** To be called on the subscribing thread. {@code before} runs first, and may change the thread. */
     Mono<Void> write(Mono<Void> before, Insert work) {
+        // After its completion a transaction still counts as active, but its synchronization does not.
         boolean isInBlockingTransaction =
-                org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive();
+                org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive()
+                        && org.springframework.transaction.support.TransactionSynchronizationManager
+                                .isSynchronizationActive();
         Mono<Void> alone = isInBlockingTransaction
                 ? refuse("The thread is in a blocking transaction, which R2DBC cannot join; use TransactionalPublisher"
                         + " in it")

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.transaction;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
+import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -52,14 +53,14 @@ public final class TransactionalPublisher {
 
     /**
      * Returns a publisher for an application that also has reactive transactions. It refuses a call without a transaction on its thread, because
-     * that call may stand in a reactive one.
+     * that call may stand in a reactive one, unless an {@code @Async} method makes it.
      *
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
     public TransactionalPublisher besideReactiveTransactions() {
         return new TransactionalPublisher(converters, (key, message) -> {
-            if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+            if (!TransactionSynchronizationManager.isActualTransactionActive() && !isInAsyncMethod()) {
                 throw new IllegalTransactionStateException(
                         "Cannot publish to '" + message.getSubject() + "': the thread"
                                 + " has no transaction, and TransactionalPublisher cannot see a reactive one. Use"
@@ -67,6 +68,15 @@ public final class TransactionalPublisher {
             }
             outbox.add(key, message);
         });
+    }
+
+    /** Such a method has left its caller's transaction, and can be in a reactive one of its own only below an operator or a coroutine. */
+    private static boolean isInAsyncMethod() {
+        List<String> callers = StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName).toList());
+        return callers.contains("org.springframework.aop.interceptor.AsyncExecutionInterceptor")
+                && callers.stream()
+                        .noneMatch(name -> name.startsWith("reactor.") || name.startsWith("kotlinx.coroutines."));
     }
 
     /** Publishes a value to a subject, which orders it unless it is a Spring {@code Message} with a key. */
