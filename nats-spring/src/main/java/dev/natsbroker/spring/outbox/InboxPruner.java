@@ -50,13 +50,21 @@ public final class InboxPruner implements SmartLifecycle {
     }
 
     private void prune() {
+        inbox.databases().forEach(this::prune);
+    }
+
+    private void prune(String database, Tables tables) {
         try {
             boolean hasMore = true;
             while (hasMore && isRunning()) {
-                hasMore = inbox.prune(retention);
+                hasMore = JdbcInbox.prune(tables, retention);
             }
         } catch (RuntimeException e) {
-            log.warn("The inbox could not be pruned; the next attempt is in {} s", INTERVAL.toSeconds(), e);
+            log.warn(
+                    "The inbox of the database '{}' could not be pruned; the next attempt is in {} s",
+                    database,
+                    INTERVAL.toSeconds(),
+                    e);
         }
     }
 

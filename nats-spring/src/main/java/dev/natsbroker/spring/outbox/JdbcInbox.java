@@ -6,6 +6,7 @@ import io.nats.client.Message;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +35,11 @@ public final class JdbcInbox implements Inbox {
     private final JoiningInbox joining = new Joining();
     private final JdbcOutbox outbox;
     private final OutboxDatabase database;
-    private final Tables tables;
-    private final Dialect dialect;
 
     /** Creates the inbox that belongs to an outbox. */
     public JdbcInbox(JdbcOutbox outbox) {
         this.outbox = outbox;
         this.database = outbox.database();
-        this.tables = database.tables();
-        this.dialect = tables.dialect();
     }
 
     @Override
@@ -69,8 +66,16 @@ public final class JdbcInbox implements Inbox {
         return joining;
     }
 
-    /** Number and age of the rows. Above 10,000 the number is the database's estimate, so that a large table is not read. */
+    /** Number and age of the rows, of all tenants. Above 10,000 a table's number is the database's estimate, so that it is not read. */
     public Rows rows() {
+        return database.databases().all().values().stream()
+                .map(JdbcInbox::rowsIn)
+                .reduce(Rows::plus)
+                .orElseThrow();
+    }
+
+    private static Rows rowsIn(Tables tables) {
+        Dialect dialect = tables.dialect();
         return tables.autoCommit(jdbc -> {
             long count = number(
                     jdbc,
@@ -85,8 +90,14 @@ public final class JdbcInbox implements Inbox {
         return Objects.requireNonNullElse(jdbc.queryForObject(query, Long.class), 0L);
     }
 
+    /** The tables of each tenant, by its name. */
+    Map<String, Tables> databases() {
+        return database.databases().all();
+    }
+
     /** Deletes one batch of the rows that are older than {@code retention}; returns whether there may be more. */
-    boolean prune(Duration retention) {
+    static boolean prune(Tables tables, Duration retention) {
+        Dialect dialect = tables.dialect();
         List<byte[]> ids = tables.autoCommit(jdbc -> jdbc.query(
                 "SELECT id FROM " + tables.inbox() + " WHERE created_at < " + dialect.nowPlusMillis()
                         + " ORDER BY created_at LIMIT " + PRUNE_BATCH,

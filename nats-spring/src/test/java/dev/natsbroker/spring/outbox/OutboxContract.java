@@ -336,9 +336,9 @@ abstract class OutboxContract extends TransactionPhasesContract {
         assertThat(inbox.rows().oldest()).isBetween(age.minusHours(2), age.plusHours(2));
 
         // when
-        assertThat(inbox.prune(Duration.ofDays(30))).isTrue();
+        assertThat(JdbcInbox.prune(database.tables(), Duration.ofDays(30))).isTrue();
         assertThat(inbox.rows().count()).isEqualTo(2);
-        assertThat(inbox.prune(Duration.ofDays(30))).isFalse();
+        assertThat(JdbcInbox.prune(database.tables(), Duration.ofDays(30))).isFalse();
 
         // then
         assertThat(record("c", "new")).isFalse();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.observation.SendObservations;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -167,6 +169,29 @@ class TenantsTest extends OutboxFixture {
         // then
         awaitWaiting(0);
         assertThat(stored("OUT")).containsExactly("1");
+    }
+
+    @Test
+    void shouldRecordCountAndPruneInEachTenantsInbox() throws Exception {
+        // given
+        DataSource acme = migrated(emptyDatabase("acme"));
+        named.put("acme", acme);
+        database.requireTables();
+        JdbcInbox inbox = new JdbcInbox(outbox);
+        inbox.inTransaction(own -> own.record("c", "1"));
+        current.set(acme);
+        inbox.inTransaction(own -> assertThat(own.record("c", "1")).isTrue());
+        current.remove();
+        assertThat(inbox.rows().count()).isEqualTo(2);
+        new JdbcTemplate(acme).update("UPDATE nats_inbox SET created_at = DATEADD(DAY, -2, created_at)");
+        InboxPruner pruner = new InboxPruner(inbox, Duration.ofDays(1));
+
+        // when
+        pruner.start();
+
+        // then
+        await().until(() -> inbox.rows().count() == 1);
+        pruner.stop();
     }
 
     @Test

@@ -8,14 +8,15 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import com.zaxxer.hikari.HikariDataSource;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.observation.SendObservations;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -66,6 +67,17 @@ abstract class TransactionPhasesContract extends RelayContract {
 
     private void publish(String name) {
         publisher.publishInOrder("key", "out." + name, name);
+    }
+
+    private void breakConnection() {
+        try {
+            DataSourceUtils.getConnection(pool)
+                    .unwrap(java.sql.Connection.class)
+                    .close();
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
+        pool.getHikariPoolMXBean().softEvictConnections();
     }
 
     /** The committed rows. */
@@ -168,11 +180,7 @@ abstract class TransactionPhasesContract extends RelayContract {
 
         // when
         inTransaction(() -> afterCompletion(ended -> {
-            new JdbcTemplate(pool).execute((ConnectionCallback<Boolean>) connection -> {
-                pool.evictConnection(connection);
-                connection.unwrap(java.sql.Connection.class).close();
-                return true;
-            });
+            breakConnection();
             publish("first");
             publish("second");
         }));
