@@ -58,8 +58,8 @@ public final class JdbcOutbox implements Outbox {
                 .of(NatsObservation.PUBLISH, own.getSubject(), null, headers)
                 .observe(() -> {
                     Phase phase = database.phase();
-                    if (!phase.isAfterCompletion()) { // otherwise Spring would only log the exception, while the relay
-                        // parks the row
+                    // Afterwards Spring would only log the exception, whereas the relay parks the row.
+                    if (!phase.isAfterCompletion()) {
                         limits.requireFitsStream(own, 0);
                     }
                     writer.write(NewRow.of(key, own), phase);

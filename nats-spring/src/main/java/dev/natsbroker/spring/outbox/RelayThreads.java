@@ -82,7 +82,9 @@ final class RelayThreads {
     private void stopAllBut(Set<OutboxRows> kept) {
         running.forEach((rows, relay) -> {
             if (!kept.contains(rows)) {
-                log.info("The relay of the tenant '{}' stops, since its DataSource is no longer named; rows that are left wait until it is", relay.name());
+                log.info(
+                        "The relay of the tenant '{}' stops, since its DataSource is no longer named; rows that are left wait until it is",
+                        relay.name());
                 relay.loop().stop();
                 running.remove(rows);
                 outbox.forget(rows);

@@ -1,10 +1,12 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -26,11 +28,20 @@ final class RowWriter {
     void write(NewRow row, Phase phase) {
         switch (phase) {
             case NONE -> inOwnTransaction(row);
-            case OPEN, FOREIGN -> inCurrentTransaction(row);
+            case OPEN, FOREIGN -> failingWithRollback(() -> inCurrentTransaction(row));
             case ENDED -> afterCompletion(row, () -> onEndedConnection(row));
             case FOREIGN_ENDED -> afterCompletion(row, () -> inOwnTransaction(row));
             case ENDED_WITH_BUSY_CONNECTION -> afterCompletion(row, () -> later(row));
             case REJOINED -> TransactionSynchronizationManager.registerSynchronization(new Rejoined(row));
+        }
+    }
+
+    /** For a {@code TransactionException} from a {@code beforeCommit} callback Spring does not roll back, and its cleanup then commits. */
+    private static void failingWithRollback(Runnable writing) {
+        try {
+            writing.run();
+        } catch (TransactionException e) {
+            throw new NatsException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -57,7 +68,12 @@ final class RowWriter {
                     row.subject());
         }
         try {
-            writing.run();
+            LateRows late = lateRows();
+            if (late.hasKey(row.keyHash())) {
+                late.add(row);
+            } else {
+                writing.run();
+            }
         } catch (RuntimeException e) {
             log.warn("A message to '{}' waits in memory until it can be written to the outbox", row.subject(), e);
             later(row);
@@ -66,16 +82,16 @@ final class RowWriter {
 
     private void onEndedConnection(NewRow row) {
         OutboxRows target = rows.apply(database.currentTables());
-        if (target.late().hasKey(row.keyHash())) {
-            target.late().add(row);
-        } else {
-            database.commitAfterCompletion(jdbc -> target.table().insert(jdbc, row));
-            target.wakeup().committed(OwnRow.of(row));
-        }
+        database.commitAfterCompletion(jdbc -> target.table().insert(jdbc, row));
+        target.wakeup().committed(OwnRow.of(row));
     }
 
     private void later(NewRow row) {
-        rows.apply(database.currentOrDefaultTables()).late().add(row);
+        lateRows().add(row);
+    }
+
+    private LateRows lateRows() {
+        return rows.apply(database.currentOrDefaultTables()).late();
     }
 
     /** Which callbacks a synchronization has received shows when it was registered. Owned by the transaction's thread. */

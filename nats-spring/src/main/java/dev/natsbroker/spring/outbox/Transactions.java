@@ -57,7 +57,7 @@ final class Transactions implements TransactionExecutionListener {
             return isSynchronizing ? Phase.FOREIGN : Phase.FOREIGN_ENDED;
         }
         if (TransactionSynchronizationManager.getResource(new Key(this, connection)) instanceof Followed followed) {
-            return followed.phase(isSynchronizing);
+            return followed.phase(isActive, isSynchronizing);
         }
         if (isSynchronizing) {
             return Phase.OPEN;
@@ -91,8 +91,8 @@ final class Transactions implements TransactionExecutionListener {
         beginning.remove();
         ConnectionHolder connection = connection();
         if (mayBeOurs && failure == null && connection != null) {
-            Followed followed = new Followed(transaction);
-            TransactionSynchronizationManager.bindResource(new Key(this, connection), followed);
+            Followed followed = new Followed(new Key(this, connection), transaction);
+            TransactionSynchronizationManager.bindResource(followed.key, followed);
             if (TransactionSynchronizationManager.isSynchronizationActive()) {
                 TransactionSynchronizationManager.registerSynchronization(followed);
             }
@@ -115,7 +115,7 @@ final class Transactions implements TransactionExecutionListener {
         if (connection != null
                 && TransactionSynchronizationManager.getResource(new Key(this, connection)) instanceof Followed followed
                 && followed.transaction.equals(transaction)) {
-            TransactionSynchronizationManager.unbindResource(new Key(this, connection));
+            TransactionSynchronizationManager.unbindResource(followed.key);
         }
     }
 
@@ -124,28 +124,35 @@ final class Transactions implements TransactionExecutionListener {
 
         private enum State {
             OPEN,
+            COMPLETING,
             CALLING_AFTER_COMMIT,
             COMPLETED,
             /** The commit or the rollback has failed. */
             IN_DOUBT
         }
 
+        private final Key key;
         private final TransactionExecution transaction;
         private State state = State.OPEN;
 
         /** With the connection still bound, that means that another resource's transaction runs inside of this one. */
         private boolean isSuspended;
 
-        Followed(TransactionExecution transaction) {
+        Followed(Key key, TransactionExecution transaction) {
+            this.key = key;
             this.transaction = transaction;
         }
 
-        Phase phase(boolean isSynchronizing) {
+        Phase phase(boolean isActive, boolean isSynchronizing) {
+            if (isSuspended && isSynchronizing) {
+                return Phase.FOREIGN;
+            }
             if (isSuspended) {
-                return isSynchronizing ? Phase.FOREIGN : Phase.ENDED_WITH_BUSY_CONNECTION;
+                // A manager without synchronization, as messaging has them, never shows its transaction as active.
+                return isActive || state != State.OPEN ? Phase.ENDED_WITH_BUSY_CONNECTION : Phase.OPEN;
             }
             return switch (state) {
-                case OPEN -> Phase.OPEN;
+                case OPEN, COMPLETING -> Phase.OPEN;
                 case CALLING_AFTER_COMMIT -> Phase.ENDED;
                 case COMPLETED -> isSynchronizing ? Phase.REJOINED : Phase.ENDED;
                 case IN_DOUBT -> isSynchronizing ? Phase.REJOINED : Phase.ENDED_WITH_BUSY_CONNECTION;
@@ -168,12 +175,21 @@ final class Transactions implements TransactionExecutionListener {
         }
 
         @Override
+        public void beforeCompletion() {
+            state = State.COMPLETING;
+        }
+
+        @Override
         public void afterCommit() {
             state = State.CALLING_AFTER_COMMIT;
         }
 
         @Override
         public void afterCompletion(int status) {
+            if (status == STATUS_UNKNOWN && state == State.OPEN) {
+                // A beforeCommit callback has thrown a TransactionException, and Spring tells no listener of this end.
+                TransactionSynchronizationManager.unbindResourceIfPossible(key);
+            }
             state = status == STATUS_UNKNOWN ? State.IN_DOUBT : State.COMPLETED;
         }
     }

@@ -4,6 +4,7 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.observation.SendObservations;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -42,7 +41,7 @@ class TenantsTest extends OutboxFixture {
     /** Not Spring's router, since libraries bring their own. */
     @BeforeEach
     void route() {
-        DataSource router = new LazyConnectionDataSourceProxy(new AbstractDataSource() {
+        DataSource router = new AbstractDataSource() {
             @Override
             public java.sql.Connection getConnection() throws SQLException {
                 return Objects.requireNonNullElse(current.get(), pool).getConnection();
@@ -52,7 +51,7 @@ class TenantsTest extends OutboxFixture {
             public java.sql.Connection getConnection(String user, String password) throws SQLException {
                 return getConnection();
             }
-        });
+        };
         JdbcTransactionManager manager = new JdbcTransactionManager(router);
         transaction = new TransactionTemplate(manager);
         database = new OutboxDatabase(router, manager);
@@ -111,7 +110,7 @@ class TenantsTest extends OutboxFixture {
         DataSource acme = emptyDatabase("acme");
         startRelay(OFTEN);
         assertThatThrownBy(() -> publishAs(acme, "unnamed"))
-                .isInstanceOf(IllegalTransactionStateException.class)
+                .isInstanceOf(NatsException.class)
                 .hasMessageContainingAll("jdbc:h2:mem:acme", "OutboxTenants")
                 .hasMessageNotContaining("secret");
 
@@ -131,6 +130,30 @@ class TenantsTest extends OutboxFixture {
     }
 
     @Test
+    void shouldRollBackIfAnUnnamedTenantPublishesBeforeTheCommit() {
+        // given
+        DataSource acme = emptyDatabase("acme");
+        new JdbcTemplate(acme).execute("CREATE TABLE orders (id INT)");
+        DataSource router =
+                Objects.requireNonNull(((JdbcTransactionManager) database.transactionManager()).getDataSource());
+
+        // when
+        assertThatThrownBy(() -> as(acme, () -> {
+                    new JdbcTemplate(router).update("INSERT INTO orders VALUES (1)");
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean readOnly) {
+                            publisher.publish("out.a", "1");
+                        }
+                    });
+                }))
+                .hasMessageContaining("OutboxTenants");
+
+        // then
+        assertThat(new JdbcTemplate(acme).queryForList("SELECT id FROM orders")).isEmpty();
+    }
+
+    @Test
     void shouldKeepTheRowsOfATenantThatLeavesUntilItReturns() throws Exception {
         // given
         DataSource acme = emptyDatabase("acme");
@@ -139,7 +162,7 @@ class TenantsTest extends OutboxFixture {
         startRelay(OFTEN);
         named.clear();
         await().until(() -> outbox.databases().size() == 1);
-        assertThatThrownBy(() -> publishAs(acme, "gone")).isInstanceOf(IllegalTransactionStateException.class);
+        assertThatThrownBy(() -> publishAs(acme, "gone")).isInstanceOf(NatsException.class);
         publisherOf(new JdbcOutbox(
                         new OutboxDatabase(acme, new JdbcTransactionManager(acme)), connections, SendObservations.NONE))
                 .publish("out.a", "left");

@@ -7,6 +7,7 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.observation.SendObservations;
 import java.sql.SQLException;
 import java.util.List;
@@ -228,7 +229,7 @@ abstract class TransactionPhasesContract extends RelayContract {
         // given
         usePoolOfOne(false);
         Runnable refused = () -> assertThatThrownBy(() -> publish("never"))
-                .isInstanceOf(IllegalTransactionStateException.class)
+                .isInstanceOf(NatsException.class)
                 .hasMessageContaining("does not include the outbox's DataSource");
 
         // when
@@ -245,6 +246,39 @@ abstract class TransactionPhasesContract extends RelayContract {
 
         // then
         assertThat(written()).containsExactly("resumed", "innermost");
+    }
+
+    @Test
+    void shouldJoinItsTransactionWithinOneThatDoesNotSynchronize() {
+        // given
+        JdbcTransactionManager messaging = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        messaging.setTransactionSynchronization(JdbcTransactionManager.SYNCHRONIZATION_NEVER);
+        TransactionTemplate inner = new TransactionTemplate(messaging);
+
+        // when
+        transaction.executeWithoutResult(outer -> {
+            inner.executeWithoutResult(status -> publish("never"));
+            outer.setRollbackOnly();
+        });
+        inTransaction(() -> inner.executeWithoutResult(status -> publish("joined")));
+
+        // then
+        assertThat(outbox.backlog().waiting().count()).isOne();
+        assertThat(written()).containsExactly("joined");
+    }
+
+    @Test
+    void shouldLeaveNothingOnTheThreadIfSpringGivesUpBeforeTheCommit() {
+        assertThatThrownBy(() -> inTransaction(() ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void beforeCommit(boolean readOnly) {
+                                throw new IllegalTransactionStateException("refused");
+                            }
+                        })))
+                .hasMessage("refused");
+
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
 
     @Test
