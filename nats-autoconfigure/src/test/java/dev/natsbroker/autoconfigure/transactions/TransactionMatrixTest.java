@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.autoconfigure.transactions.Construct.Expect;
 import dev.natsbroker.autoconfigure.transactions.Shop.Outcome;
@@ -33,15 +35,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import reactor.core.publisher.Mono;
 
@@ -55,19 +59,14 @@ class TransactionMatrixTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
 
+    private static final Logger ROOT = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     private static final List<String> ORDERS = List.of("first", "bad", "last");
     private static final Map<Platform, ConfigurableApplicationContext> APPLICATIONS = new HashMap<>();
 
     enum Platform {
-        JDBC("spring.profiles.active=jdbc"),
-        JPA("spring.profiles.active=jpa"),
-        VIRTUAL_THREADS("spring.threads.virtual.enabled=true");
-
-        private final String property;
-
-        Platform(String property) {
-            this.property = property;
-        }
+        JDBC,
+        JPA,
+        VIRTUAL_THREADS
     }
 
     enum Caller {
@@ -130,17 +129,29 @@ class TransactionMatrixTest {
     }
 
     private static ConfigurableApplicationContext start(Platform platform) {
-        return new SpringApplicationBuilder(ShopApplication.class)
-                .web(WebApplicationType.NONE)
-                .properties(ClientFixture.properties(NATS.broker()))
-                .properties("nats.outbox.enabled=true", platform.property)
-                .run();
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        TestPropertyValues.of(ClientFixture.properties(NATS.broker()))
+                .and(
+                        "nats.outbox.enabled=true",
+                        "spring.threads.virtual.enabled=" + (platform == Platform.VIRTUAL_THREADS))
+                .applyTo(context);
+        context.getEnvironment().setActiveProfiles(platform == Platform.JPA ? "jpa" : "jdbc");
+        context.register(ShopApplication.class);
+        context.refresh();
+        return context;
+    }
+
+    /** Two thirds of the cases fail on purpose. */
+    @BeforeAll
+    static void silenceLog() {
+        ROOT.setLevel(Level.OFF);
     }
 
     @AfterAll
     static void stop() {
         APPLICATIONS.values().forEach(ConfigurableApplicationContext::close);
         APPLICATIONS.clear();
+        ROOT.setLevel(Level.WARN);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -53,8 +53,8 @@ final class Databases {
     private final Map<String, Database> tenants = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> failures = new ConcurrentHashMap<>();
     private final Lock refreshing = new ReentrantLock();
-    private final AtomicReference<CompletableFuture<Void>> search =
-            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    private final AtomicReference<CompletableFuture<Boolean>> search =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
 
     private volatile @Nullable OutboxTenants names;
     private volatile boolean createsTables;
@@ -199,25 +199,25 @@ final class Databases {
 
     /** On another thread, since this one has a tenant. */
     private void awaitSearch() {
-        CompletableFuture<Void> last = search.get();
-        CompletableFuture<Void> next = new CompletableFuture<>();
+        CompletableFuture<Boolean> last = search.get();
+        CompletableFuture<Boolean> next = new CompletableFuture<>();
         if (last.isDone() && search.compareAndSet(last, next)) {
             Threads.start("nats-outbox-tenants", () -> search(next));
         }
         search.get()
                 .copy()
-                .completeOnTimeout(null, SEARCH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .completeOnTimeout(false, SEARCH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
     }
 
-    private void search(CompletableFuture<Void> done) {
+    private void search(CompletableFuture<Boolean> done) {
         try {
             refresh();
             known().forEach(each -> each.urls().add(Location.of(each.tables()).url()));
         } catch (RuntimeException e) {
             log.debug("The search for the outbox's databases has failed", e);
         } finally {
-            done.complete(null);
+            done.complete(true);
         }
     }
 }

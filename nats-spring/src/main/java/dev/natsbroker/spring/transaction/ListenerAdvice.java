@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.cache.interceptor.CacheInterceptor;
 
 /**
  * What Spring puts around a JetStream listener's method. A call through it succeeds only if the method's transaction has committed, and with an
@@ -109,8 +108,7 @@ public final class ListenerAdvice {
         if (proxy.exists()) {
             proxy.advise(place);
         }
-        return new ListenerAdvice(
-                listener.id, proxy.exists(), declared, isDetached, proxy.has(CacheInterceptor.class::isInstance));
+        return new ListenerAdvice(listener.id, proxy.exists(), declared, isDetached, proxy.has(ListenerProxy::isCache));
     }
 
     private static boolean isAnnotatedToBegin(Method method, Class<?> targetClass) {

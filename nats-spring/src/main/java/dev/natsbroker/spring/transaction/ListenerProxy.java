@@ -20,6 +20,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 
@@ -99,6 +100,10 @@ final class ListenerProxy {
         return advice instanceof AsyncExecutionInterceptor || advice instanceof OptionalAsync;
     }
 
+    static boolean isCache(Advice advice) {
+        return advice instanceof CacheInterceptor || advice instanceof MovedCache;
+    }
+
     /**
      * Adds the container's advice, unless another listener of the method has.
      *
@@ -113,6 +118,7 @@ final class ListenerProxy {
         if (transaction == null) {
             innermost.addAdvisor(added(Step.AROUND_TRANSACTION));
         } else {
+            moveCachesOutside(transaction);
             int position = transaction.proxy().indexOf(transaction.advisor());
             transaction.proxy().addAdvisor(position + 1, added(Step.WITHIN_TRANSACTION));
             transaction.proxy().addAdvisor(position, added(Step.AROUND_TRANSACTION));
@@ -123,6 +129,25 @@ final class ListenerProxy {
 
     private Advisor added(Step step) {
         return new Added(method, targetClass, step);
+    }
+
+    /** Within the transaction a cache would keep the result of a call whose commit fails, and the retry would succeed without an effect. */
+    private void moveCachesOutside(Place transaction) {
+        List<Place> places = places();
+        for (Place place : places.subList(places.indexOf(transaction), places.size())) {
+            if (place.advisor() instanceof PointcutAdvisor advisor
+                    && advisor.getAdvice() instanceof CacheInterceptor cache) {
+                place.proxy()
+                        .replaceAdvisor(
+                                advisor,
+                                new DefaultPointcutAdvisor(advisor.getPointcut(), new MovedCache(cache, false)));
+                transaction
+                        .proxy()
+                        .addAdvisor(
+                                transaction.proxy().indexOf(transaction.advisor()),
+                                new DefaultPointcutAdvisor(advisor.getPointcut(), new MovedCache(cache, true)));
+            }
+        }
     }
 
     private static void makeAsyncOptional(Place place) {
@@ -178,6 +203,15 @@ final class ListenerProxy {
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
             ListenerCall call = callOf(invocation);
             return call != null && call.staysOnThread() ? invocation.proceed() : async.invoke(invocation);
+        }
+    }
+
+    /** One of the two places of a cache: that for the container's calls, or that for all others. */
+    private record MovedCache(CacheInterceptor cache, boolean isForContainer) implements MethodInterceptor {
+
+        @Override
+        public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+            return isForContainer == (callOf(invocation) != null) ? cache.invoke(invocation) : invocation.proceed();
         }
     }
 

@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -88,10 +87,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
     /** Whether the method may go on after it has returned. */
     public boolean isAsynchronous() {
         Class<?> result = resultType().resolve(Object.class);
-        return suspending
-                || Future.class.isAssignableFrom(result)
-                || CompletionStage.class.isAssignableFrom(result)
-                || reactiveAdapterOf(result) != null;
+        return suspending || Future.class.isAssignableFrom(result) || reactiveAdapterOf(result) != null;
     }
 
     /** What it reads from a message, and returns. */
