@@ -19,6 +19,9 @@ final class OutboxTable {
     /** A row without its message; {@code isHeld} if it is parked, or its next attempt is not due. */
     record Entry(long id, long keyHash, int bytes, boolean isHeld) {}
 
+    /** A row that a stream has stored. */
+    record Sent(long id, long keyHash) {}
+
     OutboxTable(Tables tables) {
         this.tables = tables;
         this.dialect = tables.dialect();
@@ -74,21 +77,20 @@ final class OutboxTable {
                         row.getInt(6))));
     }
 
-    void delete(List<Outcome.Stored> stored) {
+    void delete(List<Sent> stored) {
         for (int from = 0; from < stored.size(); from += Batch.MAX_ROWS) {
-            List<Outcome.Stored> rows = stored.subList(from, Math.min(stored.size(), from + Batch.MAX_ROWS));
+            List<Sent> rows = stored.subList(from, Math.min(stored.size(), from + Batch.MAX_ROWS));
             List<String> ids = rows.stream().map(row -> Long.toString(row.id())).toList();
             tables.autoCommit(jdbc -> jdbc.update(dialect.deleteByIds(tables.outbox(), ids) + andKeysOf(rows)));
         }
     }
 
     /** In a table that it takes to be empty, PostgreSQL may look for an id in the index of the keys. For many rows, the pairs would be too many. */
-    private String andKeysOf(List<Outcome.Stored> rows) {
+    private String andKeysOf(List<Sent> rows) {
         return dialect == Dialect.POSTGRESQL && rows.size() <= Poll.MAX_ROWS
                 ? " AND "
                         + Scope.isIn(
-                                "key_hash",
-                                rows.stream().map(Outcome.Stored::keyHash).toList())
+                                "key_hash", rows.stream().map(Sent::keyHash).toList())
                 : "";
     }
 

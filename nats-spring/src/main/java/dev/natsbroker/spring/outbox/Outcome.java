@@ -8,7 +8,7 @@ sealed interface Outcome {
     long id();
 
     /** A stream has the message, from this attempt or an earlier one. */
-    record Stored(long id, long keyHash) implements Outcome {}
+    record Stored(long id) implements Outcome {}
 
     /** There is no response yet, and none will be awaited after {@code timeout}. */
     record Pending(long id, Duration timeout) implements Outcome {}

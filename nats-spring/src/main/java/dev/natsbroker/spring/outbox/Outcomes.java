@@ -20,9 +20,11 @@ final class Outcomes {
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
     private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(30);
 
+    private record OfKey(long keyHash, Outcome outcome) {}
+
     private final OutboxTable table;
     private final Wakeup wakeup;
-    private final Queue<Outcome> unwritten = new ConcurrentLinkedQueue<>();
+    private final Queue<OfKey> unwritten = new ConcurrentLinkedQueue<>();
     /** By the hashes of their keys. */
     private final Map<Long, CompletableFuture<Void>> late = new HashMap<>();
 
@@ -33,13 +35,14 @@ final class Outcomes {
         this.wakeup = wakeup;
     }
 
-    void add(Outcome outcome) {
-        unwritten.add(outcome);
+    void add(long keyHash, Outcome outcome) {
+        unwritten.add(new OfKey(keyHash, outcome));
     }
 
     void addLater(long keyHash, List<CompletableFuture<Outcome>> outcomes) {
-        CompletableFuture<Void> added = CompletableFuture.allOf(
-                outcomes.stream().map(outcome -> outcome.thenAccept(this::add)).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> added = CompletableFuture.allOf(outcomes.stream()
+                .map(outcome -> outcome.thenAccept(known -> add(keyHash, known)))
+                .toArray(CompletableFuture<?>[]::new));
         late.put(keyHash, added);
         added.thenRun(wakeup::signal);
     }
@@ -60,10 +63,13 @@ final class Outcomes {
         List<Long> ended = late.keySet().stream()
                 .filter(keyHash -> Objects.requireNonNull(late.get(keyHash)).isDone())
                 .toList();
-        List<Outcome> all = List.copyOf(unwritten);
+        List<OfKey> all = List.copyOf(unwritten);
         List<Outcome.Failed> failed = only(Outcome.Failed.class, all);
         List<Outcome.Rejected> rejected = only(Outcome.Rejected.class, all);
-        table.delete(only(Outcome.Stored.class, all));
+        table.delete(all.stream()
+                .filter(each -> each.outcome() instanceof Outcome.Stored)
+                .map(each -> new OutboxTable.Sent(each.outcome().id(), each.keyHash()))
+                .toList());
         table.hold(only(Outcome.Pending.class, all));
         table.postpone(failed);
         table.park(rejected);
@@ -73,8 +79,12 @@ final class Outcomes {
         rejected.forEach(Outcomes::logParked);
     }
 
-    private static <T extends Outcome> List<T> only(Class<T> kind, List<Outcome> all) {
-        return all.stream().filter(kind::isInstance).map(kind::cast).toList();
+    private static <T extends Outcome> List<T> only(Class<T> kind, List<OfKey> all) {
+        return all.stream()
+                .map(OfKey::outcome)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
     }
 
     private void logFailed(List<Outcome.Failed> failed) {

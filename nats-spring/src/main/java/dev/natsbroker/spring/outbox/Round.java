@@ -75,7 +75,7 @@ final class Round {
             Outcome outcome = attempt.outcome().join();
             key.inFlight.remove(attempt.row().id());
             inFlight--;
-            outcomes.add(outcome);
+            outcomes.add(attempt.row().keyHash(), outcome);
             if (outcome instanceof Outcome.Stored) {
                 key.stored++;
             } else {
@@ -118,7 +118,7 @@ final class Round {
     private void leaveForLater(long hash, Key key) {
         List<Attempt> open = List.copyOf(key.inFlight.values());
         if (!open.isEmpty()) {
-            outcomes.add(publisher.pending(open.get(0).row()));
+            outcomes.add(hash, publisher.pending(open.get(0).row()));
             outcomes.addLater(hash, open.stream().map(Attempt::outcome).toList());
         }
     }

@@ -66,7 +66,7 @@ final class RowPublisher {
 
     private static Outcome outcomeOf(OutboxRow row, PublishOutcome result) {
         if (result instanceof PublishOutcome.Stored) {
-            return new Outcome.Stored(row.id(), row.keyHash());
+            return new Outcome.Stored(row.id());
         }
         if (!(result instanceof PublishFailure failure)) {
             return new Outcome.Rejected(

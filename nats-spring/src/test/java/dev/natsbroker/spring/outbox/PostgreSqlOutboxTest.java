@@ -124,7 +124,7 @@ class PostgreSqlOutboxTest extends OutboxContract {
                     .hasSize(100);
             assertFewPages(true);
             long last = operator.queryForObject("SELECT MAX(id) FROM nats_outbox", Long.class);
-            table.delete(List.of(new Outcome.Stored(last, 0)));
+            table.delete(List.of(new OutboxTable.Sent(last, 0)));
             assertFewPages(true);
 
             operator.update("UPDATE nats_outbox SET parked_at = NULL WHERE id = 1");
