@@ -119,6 +119,16 @@ public final class JdbcInbox implements Inbox {
         }
 
         @Override
+        public boolean hasTenants() {
+            return database.databases().hasTenants();
+        }
+
+        @Override
+        public boolean isRouted() {
+            return database.isRouted();
+        }
+
+        @Override
         public boolean canJoin(PlatformTransactionManager manager) {
             if (manager.equals(database.transactionManager())) {
                 return true;

@@ -8,8 +8,10 @@ import javax.sql.DataSource;
 import org.apiguardian.api.API;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -110,6 +112,14 @@ public final class OutboxDatabase {
 
     PlatformTransactionManager transactionManager() {
         return transactionManager;
+    }
+
+    boolean isRouted() {
+        DataSource target = dataSource;
+        while (target instanceof DelegatingDataSource wrapper) {
+            target = wrapper.getTargetDataSource();
+        }
+        return target instanceof AbstractRoutingDataSource;
     }
 
     Databases databases() {

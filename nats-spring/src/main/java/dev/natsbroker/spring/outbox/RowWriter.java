@@ -63,7 +63,8 @@ final class RowWriter {
     private void afterCompletion(NewRow row, Runnable writing) {
         if (!hasWarned.getAndSet(true)) {
             log.warn(
-                    "A message to '{}' is published after its transaction has ended, so a crash in between would lose it. Publish"
+                    "A message to '{}' is published after its transaction has ended, so a crash in between would lose it, and a later"
+                            + " transaction's message can overtake it. Publish"
                             + " in the transaction, or with @TransactionalEventListener(phase = BEFORE_COMMIT). This is logged once",
                     row.subject());
         }

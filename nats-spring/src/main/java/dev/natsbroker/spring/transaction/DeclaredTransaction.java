@@ -66,6 +66,11 @@ final class DeclaredTransaction {
                 };
     }
 
+    /** Whether its manager is known to bind the transaction to a thread. */
+    boolean isBlocking() {
+        return beginning != null && beginning.manager(targetClass) instanceof PlatformTransactionManager;
+    }
+
     private Propagation propagation() {
         return Propagation.values()[attribute.getPropagationBehavior()];
     }
@@ -178,12 +183,17 @@ final class DeclaredTransaction {
 
         /** If the manager cannot be found here, the inbox checks the transaction at each call. */
         boolean canBeJoined(JoiningInbox inbox, Class<?> targetClass) {
+            TransactionManager manager = manager(targetClass);
+            return manager == null
+                    || (manager instanceof PlatformTransactionManager blocking && inbox.canJoin(blocking));
+        }
+
+        @Nullable
+        TransactionManager manager(Class<?> targetClass) {
             try {
-                TransactionManager manager = determineTransactionManager(required, targetClass);
-                return manager == null
-                        || (manager instanceof PlatformTransactionManager blocking && inbox.canJoin(blocking));
+                return determineTransactionManager(required, targetClass);
             } catch (NoUniqueBeanDefinitionException e) {
-                return true; // XML names the manager in a property of the interceptor that cannot be read
+                return null; // XML names the manager in a property of the interceptor that cannot be read
             }
         }
     }

@@ -15,4 +15,10 @@ public interface JoiningInbox {
 
     /** Returns false if the transactions of {@code manager} are known not to include the inbox's database. */
     boolean canJoin(PlatformTransactionManager manager);
+
+    /** Whether the application has named tenants, among whose databases its DataSource chooses. */
+    boolean hasTenants();
+
+    /** Whether the DataSource is known to choose among databases, if only between a primary and its replicas. */
+    boolean isRouted();
 }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ClassUtils;
 
 /**
  * What Spring puts around a JetStream listener's method. A call through it succeeds only if the method's transaction has committed, and with an
@@ -63,7 +65,7 @@ public final class ListenerAdvice {
     /**
      * Examines a method, and adds to the bean's proxy what the calls need.
      *
-     * @throws IllegalArgumentException if the listener has an inbox that does not fit the method's transaction
+     * @throws IllegalArgumentException if the method's transaction does not fit the method, or the listener's inbox
      */
     public static ListenerAdvice of(Listener listener, Object bean, Method method) {
         ListenerProxy proxy = new ListenerProxy(bean, method);
@@ -83,6 +85,13 @@ public final class ListenerAdvice {
                     listener.id,
                     listener.inbox,
                     declared == null ? DeclaredTransaction.ofAnnotations(method, proxy.targetClass()) : declared);
+            JoiningInbox joining = listener.inbox.joining();
+            if (joining != null && !proxy.hasOwnAdviceBefore(place)) {
+                checkRouting(listener.id, joining);
+            }
+        }
+        if (declared != null && declared.begins()) {
+            checkWorkIsInTransaction(listener.id, method, declared);
         }
         boolean isDetached = method.getReturnType() == void.class && proxy.has(ListenerProxy::isAsync);
         if (listener.acknowledges) {
@@ -109,6 +118,42 @@ public final class ListenerAdvice {
             proxy.advise(place);
         }
         return new ListenerAdvice(listener.id, proxy.exists(), declared, isDetached, proxy.has(ListenerProxy::isCache));
+    }
+
+    /** Where tenants are not named, the DataSource may only choose between a primary and its replicas. */
+    private static void checkRouting(String listenerId, JoiningInbox inbox) {
+        String problem =
+                "Listener '" + listenerId + "' has an inbox, which takes its connection before the method runs, so a"
+                        + " tenant that the method selects would write to the default database. Select the tenant, or none, in an"
+                        + " aspect that is ordered before the transaction";
+        if (inbox.hasTenants()) {
+            throw new IllegalArgumentException(problem);
+        }
+        if (inbox.isRouted()) {
+            log.warn(problem);
+        }
+    }
+
+    /** A blocking transaction ends when the method returns. One that returns a {@code Mono} may have done its work by then. */
+    private static void checkWorkIsInTransaction(String listenerId, Method method, DeclaredTransaction declared) {
+        boolean suspends = KotlinDetector.isSuspendingFunction(method);
+        if ((!suspends && !returnsPublisher(method)) || !declared.isBlocking()) {
+            return;
+        }
+        String problem = "Listener '" + listenerId
+                + "' has @Transactional with a blocking manager, whose transaction has ended"
+                + " before " + (suspends ? "a suspend function" : "the Mono that it returns") + " runs. Use a reactive"
+                + " manager, or do the work in a blocking @Transactional method";
+        if (suspends) {
+            throw new IllegalArgumentException(problem);
+        }
+        log.warn(problem);
+    }
+
+    private static boolean returnsPublisher(Method method) {
+        return ClassUtils.getAllInterfacesForClassAsSet(method.getReturnType()).stream()
+                .anyMatch(type -> type.getName().equals("reactor.core.CorePublisher")
+                        || type.getName().equals("org.reactivestreams.Publisher"));
     }
 
     private static boolean isAnnotatedToBegin(Method method, Class<?> targetClass) {

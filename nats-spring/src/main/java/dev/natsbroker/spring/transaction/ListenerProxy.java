@@ -15,6 +15,7 @@ import org.springframework.aop.MethodMatcher;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.aspectj.AspectJPrecedenceInformation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
@@ -94,6 +95,20 @@ final class ListenerProxy {
     boolean isAnnotatedAsync() {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(targetClass, Async.class);
+    }
+
+    /** Whether advice other than Spring's own runs before {@code transaction}, or before the method if that is null. */
+    boolean hasOwnAdviceBefore(@Nullable Place transaction) {
+        return places().stream()
+                .takeWhile(place -> !place.equals(transaction))
+                .map(place -> place.advisor().getAdvice())
+                .anyMatch(ListenerProxy::isOfTheApplication);
+    }
+
+    private static boolean isOfTheApplication(Advice advice) {
+        boolean isAddedHere = advice instanceof Step || advice instanceof OptionalAsync || advice instanceof MovedCache;
+        return advice instanceof AspectJPrecedenceInformation
+                || !(isAddedHere || advice.getClass().getName().startsWith("org.springframework."));
     }
 
     static boolean isAsync(Advice advice) {
