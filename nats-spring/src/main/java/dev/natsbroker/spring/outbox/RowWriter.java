@@ -41,7 +41,10 @@ final class RowWriter {
         try {
             writing.run();
         } catch (TransactionException e) {
-            throw new NatsException(String.valueOf(e.getMessage()), e);
+            boolean isInCallback = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getMethodName().equals("beforeCommit")));
+            throw isInCallback ? new NatsException(String.valueOf(e.getMessage()), e) : e;
         }
     }
 

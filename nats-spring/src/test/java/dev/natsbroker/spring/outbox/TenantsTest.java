@@ -4,7 +4,6 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.observation.SendObservations;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -110,7 +110,7 @@ class TenantsTest extends OutboxFixture {
         DataSource acme = emptyDatabase("acme");
         startRelay(OFTEN);
         assertThatThrownBy(() -> publishAs(acme, "unnamed"))
-                .isInstanceOf(NatsException.class)
+                .isInstanceOf(IllegalTransactionStateException.class)
                 .hasMessageContainingAll("jdbc:h2:mem:acme", "OutboxTenants")
                 .hasMessageNotContaining("secret");
 
@@ -162,7 +162,7 @@ class TenantsTest extends OutboxFixture {
         startRelay(OFTEN);
         named.clear();
         await().until(() -> outbox.databases().size() == 1);
-        assertThatThrownBy(() -> publishAs(acme, "gone")).isInstanceOf(NatsException.class);
+        assertThatThrownBy(() -> publishAs(acme, "gone")).isInstanceOf(IllegalTransactionStateException.class);
         publisherOf(new JdbcOutbox(
                         new OutboxDatabase(acme, new JdbcTransactionManager(acme)), connections, SendObservations.NONE))
                 .publish("out.a", "left");

@@ -7,7 +7,6 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.natsbroker.spring.LogCapture;
-import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.observation.SendObservations;
 import java.sql.SQLException;
 import java.util.List;
@@ -229,7 +228,7 @@ abstract class TransactionPhasesContract extends RelayContract {
         // given
         usePoolOfOne(false);
         Runnable refused = () -> assertThatThrownBy(() -> publish("never"))
-                .isInstanceOf(NatsException.class)
+                .isInstanceOf(IllegalTransactionStateException.class)
                 .hasMessageContaining("does not include the outbox's DataSource");
 
         // when
