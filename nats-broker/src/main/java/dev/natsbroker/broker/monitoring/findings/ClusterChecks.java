@@ -107,7 +107,7 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
     }
 
     private void catchingUp(ClusterFigures.CatchUp replica) {
-        inspection.add(StreamChecks.lagging(Affected.stream(replica.account(), replica.stream()), self())
+        inspection.add(ReplicaChecks.lagging(Affected.stream(replica.account(), replica.stream()), self())
                 .because(shown(replica.reason())));
     }
 

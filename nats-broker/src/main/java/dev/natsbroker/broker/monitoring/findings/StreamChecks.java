@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
@@ -20,10 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the streams that this server leads: their limits, replicas, origins, dead letters and consumers. */
 final class StreamChecks {
-    /** Under load, replicas and mirrors are always a little behind. */
-    private static final long REPLICA_LAG_MAX = 1_000;
-
+    /** Under load, mirrors are always a little behind. */
     private static final long SOURCE_LAG_MAX = 10_000;
+
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Inspection inspection;
@@ -37,13 +35,6 @@ final class StreamChecks {
         this.streams = streams;
     }
 
-    static Finding lagging(Affected stream, String server) {
-        return stream.part(server)
-                .warning(FindingKind.REPLICA_LAGGING, "has a lagging replica on " + server)
-                .remedy(
-                        "If it does not catch up, check the disk and the network there. Restart no other server meanwhile.");
-    }
-
     void run() {
         findDeadLetterSubjects();
         streams.forEach((entry, stream) -> {
@@ -51,7 +42,7 @@ final class StreamChecks {
             limits(about, entry.config(), stream.figures());
             deadLetters(about, entry, stream.figures());
             new MqttQueueCheck(inspection, about).run(stream.consumers());
-            stream.replicas().forEach(replica -> replica(about, replica));
+            new ReplicaChecks(inspection, about).run(stream);
             stream.origins().forEach(origin -> origin(about, origin, entry.created()));
             for (LedStream.LedConsumer consumer : stream.consumers()) {
                 new ConsumerDiagnosis(inspection, about.account(), consumer).run();
@@ -72,15 +63,6 @@ final class StreamChecks {
                     .map(finding -> finding.remedy(
                             "At the limit it rejects new messages. Raise the limit, or remove messages."))
                     .ifPresent(inspection::add);
-        }
-    }
-
-    private void replica(Affected stream, PeerInfo replica) {
-        boolean isBehind = replica.lag() > REPLICA_LAG_MAX || replica.activeNanos() > SILENCE.toNanos();
-        if (isBehind && !replica.current() && !replica.offline()) {
-            inspection.add(lagging(stream, replica.name())
-                    .because("It is " + Phrases.number(replica.lag()) + " entries behind, and last responded "
-                            + Phrases.time(Duration.ofNanos(replica.activeNanos())) + " ago."));
         }
     }
 
