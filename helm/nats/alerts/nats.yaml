@@ -138,11 +138,18 @@ groups:
           summary: Server {{ $labels.instance }} has slow consumers, or has disconnected some
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsClientsRejected
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"payload_too_large|logins_failing"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"payload_too_large|logins_failing|handshakes_failing|connections_refused|requests_refused"}) > 0
         for: 5m
         labels: {severity: info}
         annotations:
           summary: Server {{ $labels.instance }} rejects logins or messages of clients
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsRefusals
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"messages_refused|permission_denied|auth_callout_failing|account_unavailable|internal_error"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} refuses messages or valid logins
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsDeadLetters
         expr: sum without (severity) (nats_broker_findings{job="nats",kind="dead_letters"}) > 0

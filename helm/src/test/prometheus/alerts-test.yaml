@@ -223,6 +223,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsClientsRejected"}', value: 2}]
+  - name: Refusals
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="messages_refused",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="auth_callout_failing",severity="problem"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsRefusals"}', value: 2}]
   - name: DeadLetters
     interval: 1m
     input_series:

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import org.jspecify.annotations.Nullable;
 
 /** The result of authenticating a peer. */
@@ -37,6 +39,12 @@ public sealed interface AuthResult {
         public Rejected(String reason) {
             this(reason, Rejection.CREDENTIALS);
         }
+
+        /** How it is counted and logged. */
+        public Refusal refusal() {
+            ProtocolError error = rejection.error();
+            return rejection.cause().of(error == ProtocolError.AUTHORIZATION_VIOLATION ? reason : error.text());
+        }
     }
 
     /**
@@ -57,6 +65,14 @@ public sealed interface AuthResult {
     enum Rejection {
         /** Wrong or missing credentials. */
         CREDENTIALS(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
+        /** The credentials would be valid, but their account has expired. */
+        ACCOUNT_EXPIRED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
+        /** No auth callout has received the request. */
+        CALLOUT_ABSENT(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
+        /** The auth callout has sent no response, or one that is not valid. */
+        CALLOUT_FAILED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
+        /** The server has failed to check the credentials. */
+        UNDECIDED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
         /** An authenticated user has expired. */
         EXPIRED(ProtocolError.AUTHENTICATION_EXPIRED, CloseReason.AUTHENTICATION_EXPIRED),
         /** The account has revoked an authenticated user. */
@@ -84,6 +100,16 @@ public sealed interface AuthResult {
         /** The close reason for monitoring. */
         public CloseReason closeReason() {
             return closeReason;
+        }
+
+        private RefusalCause cause() {
+            return switch (this) {
+                case ACCOUNT_EXPIRED -> RefusalCause.ACCOUNT_EXPIRED;
+                case CALLOUT_ABSENT -> RefusalCause.AUTH_CALLOUT_ABSENT;
+                case CALLOUT_FAILED -> RefusalCause.AUTH_CALLOUT_FAILED;
+                case UNDECIDED -> RefusalCause.INTERNAL_ERROR;
+                default -> error.cause();
+            };
         }
     }
 }

@@ -122,7 +122,7 @@ public final class Authentication {
     }
 
     private static AuthResult undecided(Throwable failure) {
-        return new AuthResult.Rejected("authentication error - the check failed: " + failure);
+        return new AuthResult.Rejected("authentication error - the check failed: " + failure, Rejection.UNDECIDED);
     }
 
     private void decided(AuthResult result) {

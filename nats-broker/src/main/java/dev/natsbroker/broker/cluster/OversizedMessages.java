@@ -8,31 +8,25 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.SizeNotice;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that do not cross one connection because of their size, for which a server would close it. They are counted, logged at most
- * once a minute, and {@linkplain SizeNotice reported} to whoever waits for them. Thread-safe.
+ * The messages that do not cross one connection because of their size, for which a server would close it. They are counted, and
+ * {@linkplain SizeNotice reported} to whoever waits for them. Thread-safe.
  */
 public final class OversizedMessages {
-    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int SUBJECT_SHOWN_MAX = 256;
 
     /** For the sizes, the names of an account and a cluster, and the prefix of a reply subject. */
     private static final int LINE_RESERVE = 512;
 
     private final PeerConnection connection;
-    private final PeerHost host;
-    private final AtomicLong count = new AtomicLong();
-    private final AtomicLong quietUntilNanos;
 
-    OversizedMessages(PeerConnection connection, PeerHost host) {
+    OversizedMessages(PeerConnection connection) {
         this.connection = connection;
-        this.host = host;
-        this.quietUntilNanos = new AtomicLong(host.clock().nanoTime());
     }
 
     /** An upper bound for the length of the control line of {@code message}. */
@@ -65,7 +59,13 @@ public final class OversizedMessages {
      * @return what to pass on in its place, or null
      */
     public @Nullable Message drop(Message message, Account account, String reason) {
-        log("A message on ", message.shownBuffer(), message.shownOffset(), message.shownLength(), reason);
+        report(
+                "A message on ",
+                message.shownBuffer(),
+                message.shownOffset(),
+                message.shownLength(),
+                reason,
+                account.name());
         Message rejection = SizeNotice.rejectionOf(message, reason);
         if (rejection != null) {
             LoopContext loop = connection.loop();
@@ -82,20 +82,14 @@ public final class OversizedMessages {
         byte[] queue = key.queue();
         boolean fits = subject.length + (queue == null ? 0 : queue.length) + LINE_RESERVE <= lineMax;
         if (!fits) {
-            log("The subscription to ", subject, 0, subject.length, lineTooLong(lineMax));
+            report("The subscription to ", subject, 0, subject.length, lineTooLong(lineMax), "");
         }
         return fits;
     }
 
-    private void log(String what, byte[] subject, int offset, int length, String reason) {
-        long total = count.incrementAndGet();
-        long now = host.clock().nanoTime();
-        long until = quietUntilNanos.get();
-        if (now - until >= 0 && quietUntilNanos.compareAndSet(until, now + PAUSE_NANOS)) {
-            host.log()
-                    .warn(connection.label() + what
-                            + Subjects.quote(subject, offset, Math.min(length, SUBJECT_SHOWN_MAX))
-                            + " does not cross this connection (" + total + " so far): " + reason);
-        }
+    private void report(String what, byte[] subject, int offset, int length, String reason, String account) {
+        String text = what + Subjects.quote(subject, offset, Math.min(length, SUBJECT_SHOWN_MAX))
+                + " does not cross this connection: " + reason;
+        connection.refused(Level.WARN, RefusalCause.TOO_LARGE_FOR_LINK.of(text).in(account));
     }
 }

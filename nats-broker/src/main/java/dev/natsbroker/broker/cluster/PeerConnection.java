@@ -14,14 +14,18 @@ import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.DecoderState;
 import dev.natsbroker.broker.protocol.PeerDecoder;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.websocket.FramePeer;
 import dev.natsbroker.broker.websocket.WebSocketUpgrade;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -80,7 +84,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         this.decoder = host.decoderOf(loop);
         this.liveness = new Liveness(this, host.clock(), loop.timers());
         this.lastReadNanos = host.clock().nanoTime();
-        this.oversized = new OversizedMessages(this, host);
+        this.oversized = new OversizedMessages(this);
         this.session = sessions.apply(this);
         this.compression = new PeerCompression(this, host, session::compressionOptions);
     }
@@ -164,8 +168,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Upgrades an outbound connection to a WebSocket at {@code uri}; the session reads the payload of its frames. */
     public void startWebSocket(URI uri) {
         WebSocketUpgrade.begin(link.context().channel(), PeerSocket.HANDLER, uri, this, why -> {
-            logError(why);
-            close(CloseReason.WRONG_PORT);
+            closeFor(CloseReason.WRONG_PORT, why);
         });
     }
 
@@ -293,16 +296,35 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Sends the error and closes the connection. */
     public void fail(ProtocolError error) {
         CloseReason reason = error.closeReason();
-        fail(error.text(), reason == null ? CloseReason.PROTOCOL_VIOLATION : reason);
+        fail(
+                error.text(),
+                reason == null ? CloseReason.PROTOCOL_VIOLATION : reason,
+                error.cause().of(error.text()));
     }
 
     /** Sends the error {@code text} and closes the connection. */
     public void fail(String text, CloseReason reason) {
+        fail(text, reason, reason.cause().of(text));
+    }
+
+    /** The same with details that the other server does not learn. */
+    public void fail(String text, CloseReason reason, Refusal refusal) {
         if (!isClosing()) {
-            logError(text);
-            send(ControlLines.error(text));
+            reject(text, refusal);
             close(reason);
         }
+    }
+
+    /** Sends an error. This is the only way to do so, so that each is counted. */
+    public void reject(String text, Refusal refusal) {
+        refused(Level.ERROR, refusal);
+        send(ControlLines.error(text));
+    }
+
+    @Override
+    protected Refusal attribute(Refusal refusal) {
+        String name = shownName;
+        return refusal.by(kind + ' ' + (name.isEmpty() ? "" : name + " at ") + address.getHostString());
     }
 
     @Override
@@ -320,7 +342,9 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
         if (!(cause instanceof IOException)) {
-            logError(kind + " connection failed: " + cause);
+            RefusalCause blamed =
+                    cause instanceof DecoderException ? RefusalCause.PROTOCOL_VIOLATION : RefusalCause.INTERNAL_ERROR;
+            refused(blamed, kind + " connection failed: " + cause);
         }
         abort(CloseReason.READ_ERROR);
     }
@@ -344,14 +368,16 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public String label() {
+        String name = shownName;
         return address.getHostString() + ":" + address.getPort() + " - "
-                + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - " + shownName;
+                + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - "
+                + (name.isEmpty() ? "" : name + " - ");
     }
 
     /** Sets the other server's name for log lines. */
     public void named(String name) {
         String shortened = name.substring(0, Math.min(name.length(), NAME_SHOWN_MAX));
-        shownName = name.isEmpty() ? "" : Subjects.quote(shortened) + " - ";
+        shownName = name.isEmpty() ? "" : Subjects.quote(shortened);
     }
 
     /** Writes a debug line about this connection. */

@@ -100,8 +100,7 @@ public abstract class PeerSession implements PeerOperations {
 
     @Override
     public void onMalformed(String problem) {
-        connection.logError(problem);
-        connection.close(CloseReason.PROTOCOL_VIOLATION); // without sending an error
+        connection.closeFor(CloseReason.PROTOCOL_VIOLATION, problem); // without sending an error
     }
 
     /** The connection has closed. Called once. */

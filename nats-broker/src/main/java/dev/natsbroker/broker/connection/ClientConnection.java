@@ -16,9 +16,12 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
+import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
@@ -102,7 +105,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     /** A proxy has sent an invalid or incomplete header. */
     public void proxyHeaderFailed(String problem) {
         if (!isClosing()) {
-            clients.log().warn(label() + "Error reading PROXY protocol header: " + problem);
+            refused(Level.WARN, RefusalCause.HANDSHAKE_FAILED.of("Error reading PROXY protocol header: " + problem));
             close(CloseReason.PROTOCOL_VIOLATION);
         }
     }
@@ -149,8 +152,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
 
     @Override
     public void throttled() {
-        session.throttled();
-        close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
+        fail(ProtocolError.CONNECTION_THROTTLED);
     }
 
     @Override
@@ -183,6 +185,52 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         throttle.pause(nanos);
     }
 
+    // ---- errors ----
+
+    /** Counts, logs and sends the error, and closes the connection if the error is fatal. */
+    public void fail(ProtocolError error) {
+        fail(error, error.closeReason());
+    }
+
+    /** The same with another close reason; null keeps the connection open. */
+    public void fail(ProtocolError error, @Nullable CloseReason reason) {
+        fail(error, reason, error.cause().of(error.text()));
+    }
+
+    /** The same with details that the client does not learn. */
+    void fail(ProtocolError error, @Nullable CloseReason reason, Refusal refusal) {
+        reject(error.line(), levelOf(error), refusal);
+        if (reason != null) {
+            close(reason);
+        }
+    }
+
+    /** Sends an error line. This is the only way to do so, so that each is counted. */
+    void reject(byte[] line, Level level, Refusal refusal) {
+        refused(level, refusal);
+        session.sendError(line);
+    }
+
+    /** Errors that an operator cannot act on are logged at debug level. */
+    private static Level levelOf(ProtocolError error) {
+        return switch (error) {
+            case INVALID_SUBJECT, INVALID_PUBLISH_SUBJECT, AUTHENTICATION_TIMEOUT, STALE_CONNECTION -> Level.DEBUG;
+            case CONNECTION_THROTTLED -> Level.DEBUG; // the limiter logs their number
+            default -> Level.ERROR;
+        };
+    }
+
+    /** How a missing permission is counted. The console tries what its user may not do, and shows the error. */
+    RefusalCause denial(RefusalCause cause) {
+        return isAtConsole() ? RefusalCause.CONSOLE_DENIED : cause;
+    }
+
+    @Override
+    protected Refusal attribute(Refusal refusal) {
+        boolean isOfAccount = isLoggedIn() && refusal.cause() != RefusalCause.INTERNAL_ERROR;
+        return (isOfAccount ? refusal.in(account()) : refusal).by(label.party(), id);
+    }
+
     // ---- closing ----
 
     @Override
@@ -198,8 +246,11 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
         if (!(cause instanceof IOException)) {
             clients.memory().note(cause);
-            boolean malformed = cause instanceof DecoderException;
-            logError(malformed ? "read error: " + cause.getMessage() : "Client connection failed: " + cause);
+            if (cause instanceof DecoderException) {
+                refused(RefusalCause.PROTOCOL_VIOLATION, "read error: " + cause.getMessage());
+            } else {
+                refused(RefusalCause.INTERNAL_ERROR, "Client connection failed: " + cause);
+            }
         }
         abort(CloseReason.READ_ERROR);
     }
@@ -281,14 +332,6 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     @Nullable
     String settledIp() {
         return label.isAddressSettled() ? label.ip() : null;
-    }
-
-    /** Callable from any thread. */
-    void warnOfDeniedDelivery(String subject) {
-        log().warn(label() + "A consumer's message on " + Subjects.quote(subject)
-                + " is not delivered, because the user's permissions deny it. Such messages count against"
-                + " max_ack_pending, and can stop the consumer: allow the subject, or exclude it by the consumer's"
-                + " filter. Further ones are not logged");
     }
 
     /** Names the authenticated client in its log lines. */

@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.connection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -9,6 +7,8 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.PackSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 
 /** Writes messages to a NATS client. Called on the publishers' threads. */
@@ -18,7 +18,6 @@ final class ClientDelivery implements ClientSink, PackSink {
     private final ClientSession session;
     private final Login login;
     private final OutboundLink link;
-    private volatile boolean hasReportedDenial;
 
     ClientDelivery(ClientConnection connection, ClientSession session, Login login) {
         this.connection = connection;
@@ -77,10 +76,13 @@ final class ClientDelivery implements ClientSink, PackSink {
 
     /** A consumer on another server does not learn that its delivery ends here. */
     private void reportDenial(Message message) {
-        if (message.isShownAsAnother() && message.hasReply() && !hasReportedDenial) {
-            hasReportedDenial = true;
-            connection.warnOfDeniedDelivery(
-                    new String(message.shownBuffer(), message.shownOffset(), message.shownLength(), UTF_8));
+        if (message.isShownAsAnother() && message.hasReply()) {
+            String subject = Subjects.quote(message.shownBuffer(), message.shownOffset(), message.shownLength());
+            String text = "A consumer's message on " + subject
+                    + " is not delivered, because the user's permissions deny it. Such messages count against"
+                    + " max_ack_pending, and can stop the consumer: allow the subject, or exclude it by the consumer's filter";
+            connection.refused(
+                    Level.WARN, connection.denial(RefusalCause.DELIVERY_DENIED).of(text));
         }
     }
 

@@ -21,6 +21,7 @@ final class ClientLabel {
     private final @Nullable WebRequest web;
     private boolean awaitsAddress;
     private @Nullable String software;
+    private @Nullable String name;
     private @Nullable String user;
     private volatile boolean identified;
     private volatile @Nullable String text;
@@ -56,6 +57,7 @@ final class ClientLabel {
             return;
         }
         software = software(options);
+        name = options.name();
         String login = login(options, userName);
         user = login == null ? null : account + "/" + login;
         identified = true;
@@ -133,6 +135,17 @@ final class ClientLabel {
         if (part != null) {
             label.append(Subjects.quote(part)).append(" - ");
         }
+    }
+
+    /** Names the client in the same way after a reconnect: by its address without the port, and with its name and user if it has logged in. */
+    String party() {
+        String address = web == null || web.forwardedFor() == null ? ip() : web.forwardedFor();
+        if (!identified) {
+            return address;
+        }
+        return (isGiven(name) ? Subjects.quote(name) + " at " : "")
+                + address
+                + (user == null ? "" : " as " + Subjects.quote(user));
     }
 
     /** The client's address, an IPv6 address in its short form. */

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
-import dev.natsbroker.broker.protocol.ProtocolError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +53,8 @@ public interface ClientProtocol {
     /** The configuration or an account has changed. */
     void settingsChanged();
 
-    /** Reports the error, and closes the connection if the error is fatal. */
-    default void fail(ProtocolError error) {
-        fail(error, error.closeReason());
-    }
-
-    /** Reports the error with the given close reason; null keeps the connection open. */
-    void fail(ProtocolError error, @Nullable CloseReason reason);
-
-    /** The connection is about to be closed before its TLS handshake, because there are too many. */
-    default void throttled() {}
+    /** Sends an {@code -ERR} line that the connection has counted. MQTT has none, and tells the reason when the connection ends. */
+    default void sendError(byte[] line) {}
 
     /** The server's INFO has changed. */
     default void announceInfo() {}

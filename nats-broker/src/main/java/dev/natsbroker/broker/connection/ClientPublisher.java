@@ -12,9 +12,11 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.trace.Trace;
 import java.util.Arrays;
@@ -96,7 +98,7 @@ final class ClientPublisher {
         int offset = message.subjectOffset();
         int length = message.subjectLength();
         if (pedantic && !Subjects.isValidPublish(bytes, offset, length)) {
-            session.fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
+            connection.fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
         }
         boolean goesOn = Router.map(message, matchCache);
         if (message.subjectBuffer() != bytes) {
@@ -120,7 +122,7 @@ final class ClientPublisher {
         Message verified =
                 login.withSender(message, loop.router(), connection.settings().maxPayload());
         if (verified != message && !hasSpace(verified)) {
-            session.fail(ProtocolError.MAX_PAYLOAD);
+            connection.fail(ProtocolError.MAX_PAYLOAD);
         } else {
             route(verified, true, matchCache, trace);
         }
@@ -174,7 +176,7 @@ final class ClientPublisher {
 
     private void denySubject(byte[] subject, int offset, int length, @Nullable Trace trace) {
         String quoted = Subjects.quote(Arrays.copyOfRange(subject, offset, offset + length));
-        session.deny(ControlLines.publishDenied(quoted), "Publish Violation - Subject " + quoted);
+        deny(ControlLines.publishDenied(quoted), "Publish Violation - Subject " + quoted);
         if (trace != null) {
             trace.refused("Permissions Violation for Publish to " + quoted);
         }
@@ -183,10 +185,17 @@ final class ClientPublisher {
     private void denyReply(Message message, @Nullable Trace trace) {
         int offset = message.replyOffset();
         String quoted = Subjects.quote(Arrays.copyOfRange(message.buffer(), offset, offset + message.replyLength()));
-        session.deny(ControlLines.replyDenied(quoted), "Publish Violation - Reply " + quoted);
+        deny(ControlLines.replyDenied(quoted), "Publish Violation - Reply " + quoted);
         if (trace != null) {
             trace.refused("Permissions Violation for Publish with Reply of " + quoted);
         }
+    }
+
+    private void deny(byte[] line, String logText) {
+        connection.reject(
+                line,
+                Level.ERROR,
+                connection.denial(RefusalCause.PUBLISH_DENIED).of(logText));
     }
 
     /** The status is sent to a plain subscription of the requester itself; to only one if several match. */
@@ -194,6 +203,7 @@ final class ClientPublisher {
         Subscription inbox = Router.plainSubscription(
                 sink, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
         if (inbox != null) {
+            connection.refused(Level.DEBUG, RefusalCause.NO_RESPONDERS.of("No responders on " + request.subjectText()));
             ClientMessages.appendNoResponders(connection.link().staged(), request, inbox.sid());
         }
     }

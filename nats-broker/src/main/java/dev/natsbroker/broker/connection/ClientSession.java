@@ -15,6 +15,7 @@ import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.DecoderState;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.protocol.ServerInfo;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -88,7 +89,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
             sendInfo(settings.info(), null);
         }
         if (!admitted) {
-            fail(ProtocolError.MAX_CONNECTIONS);
+            connection.fail(ProtocolError.MAX_CONNECTIONS);
         }
     }
 
@@ -237,9 +238,9 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
         headers = settings.headersSupported() && merged.headers();
         publisher.configure(merged, headers);
         if (merged.protocol() != 0 && merged.protocol() != 1) {
-            fail(ProtocolError.INVALID_CLIENT_PROTOCOL);
+            connection.fail(ProtocolError.INVALID_CLIENT_PROTOCOL);
         } else if (merged.noResponders() && !headers) {
-            fail(ProtocolError.NO_RESPONDERS_REQUIRES_HEADERS);
+            connection.fail(ProtocolError.NO_RESPONDERS_REQUIRES_HEADERS);
         } else {
             acknowledge();
             clients.watcher().loggedIn(connection);
@@ -329,22 +330,19 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
 
     @Override
     public void onError(byte[] bytes, int offset, int length) {
-        connection.logError("Client Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
-        connection.close(CloseReason.PARSE_ERROR);
+        connection.closeFor(
+                CloseReason.PARSE_ERROR, "Client Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
     }
 
     @Override
     public void onViolation(ProtocolError error) {
-        if (error == ProtocolError.AUTHORIZATION_VIOLATION) {
-            connection.logError("authentication error");
-        }
-        fail(error);
+        String text = error == ProtocolError.AUTHORIZATION_VIOLATION ? "authentication error" : error.text();
+        connection.fail(error, error.closeReason(), error.cause().of(text));
     }
 
     @Override
     public void onMalformed(String problem) {
-        connection.logError(problem);
-        connection.close(CloseReason.PROTOCOL_VIOLATION);
+        connection.closeFor(CloseReason.PROTOCOL_VIOLATION, problem);
     }
 
     /** Sends {@code +OK} to a verbose client. */
@@ -356,38 +354,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     }
 
     @Override
-    public void throttled() {
-        reject(ProtocolError.CONNECTION_THROTTLED.line());
-    }
-
-    @Override
-    public void fail(ProtocolError error, @Nullable CloseReason reason) {
-        log(error);
-        connection.send(error.line());
-        trace.outError(error.line());
-        if (reason != null) {
-            connection.close(reason);
-        }
-    }
-
-    /** Errors that an operator cannot act on are logged at debug level; authentication failures are already logged with their reason. */
-    private void log(ProtocolError error) {
-        switch (error) {
-            case INVALID_SUBJECT, INVALID_PUBLISH_SUBJECT, AUTHORIZATION_VIOLATION -> {}
-            case AUTHENTICATION_TIMEOUT -> clients.debug(connection, error.text());
-            case STALE_CONNECTION -> clients.debug(connection, "Stale Client Connection - Closing");
-            default -> connection.logError(error.text());
-        }
-    }
-
-    /** Sends and logs an error without closing the connection. */
-    void deny(byte[] line, String logText) {
-        reject(line);
-        connection.logError(logText);
-    }
-
-    /** Sends an error without logging it or closing the connection. */
-    void reject(byte[] line) {
+    public void sendError(byte[] line) {
         connection.send(line);
         trace.outError(line);
     }
@@ -430,7 +397,10 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
 
     @Override
     public void closeAsStale() {
-        fail(ProtocolError.STALE_CONNECTION);
+        connection.fail(
+                ProtocolError.STALE_CONNECTION,
+                CloseReason.STALE_CONNECTION,
+                RefusalCause.STALE_CONNECTION.of("Stale Client Connection - Closing"));
         connection.flush();
     }
 
@@ -478,7 +448,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
         subscriptions.permissionsChanged();
         int max = login.maxSubscriptions();
         if (login.signed() != null && max >= 0 && subscriptions.count() > max && !connection.isClosing()) {
-            fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
+            connection.fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
         }
     }
 

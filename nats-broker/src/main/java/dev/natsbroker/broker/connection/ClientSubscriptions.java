@@ -5,6 +5,8 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.Arguments;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -67,15 +69,17 @@ final class ClientSubscriptions {
             denySubscription(subject, queue, sid);
         } else if (clients.settings().hasTooManyTokens(subject)) {
             String quoted = Subjects.quote(subject);
-            session.deny(
+            connection.reject(
                     ControlLines.tooManyTokens(quoted),
-                    "Permissions Violation for Subscription to " + quoted + ", too many tokens");
+                    Level.ERROR,
+                    RefusalCause.INVALID_SUBJECT.of(
+                            "Permissions Violation for Subscription to " + quoted + ", too many tokens"));
         } else if (!login.mayHaveSubscriptions(count + 1)) {
-            session.fail(ProtocolError.MAX_SUBSCRIPTIONS);
+            connection.fail(ProtocolError.MAX_SUBSCRIPTIONS);
         } else if (find(sid) != null) {
             session.acknowledge();
         } else if (!Subjects.isValid(subject, 0, subject.length)) {
-            session.fail(ProtocolError.INVALID_SUBJECT);
+            connection.fail(ProtocolError.INVALID_SUBJECT);
         } else {
             add(new Subscription(sink, subject, queue, sid));
             session.acknowledge();
@@ -85,10 +89,12 @@ final class ClientSubscriptions {
     private void denySubscription(byte[] subject, byte @Nullable [] queue, byte[] sid) {
         String quoted = Subjects.quote(subject);
         String quotedQueue = queue == null ? "" : Subjects.quote(queue);
-        session.deny(
+        String text = "Subscription Violation - Subject " + quoted + (queue == null ? "" : ", Queue: " + quotedQueue)
+                + ", SID " + text(sid);
+        connection.reject(
                 ControlLines.subscribeDenied(quoted, quotedQueue),
-                "Subscription Violation - Subject " + quoted + (queue == null ? "" : ", Queue: " + quotedQueue)
-                        + ", SID " + text(sid));
+                Level.ERROR,
+                connection.denial(RefusalCause.SUBSCRIPTION_DENIED).of(text));
     }
 
     /** {@code UNSUB sid [max]}. */
@@ -178,10 +184,12 @@ final class ClientSubscriptions {
                 String quotedQueue = queue == null ? "" : Subjects.quote(queue);
                 String quoted = Subjects.quote(subscription.subject());
                 String quotedSid = Subjects.quote(subscription.sid());
-                session.reject(ControlLines.subscriptionRemoved(quoted, quotedQueue, quotedSid));
-                clients.log()
-                        .info("Removed sub " + quoted + (queue == null ? "" : " using queue " + quotedQueue) + " (sid "
-                                + quotedSid + ") for " + login.logUser() + " - not authorized");
+                String text = "Removed sub " + quoted + (queue == null ? "" : " using queue " + quotedQueue) + " (sid "
+                        + quotedSid + ") for " + login.logUser() + " - not authorized";
+                connection.reject(
+                        ControlLines.subscriptionRemoved(quoted, quotedQueue, quotedSid),
+                        Level.INFO,
+                        connection.denial(RefusalCause.SUBSCRIPTION_DENIED).of(text));
             }
         }
     }

@@ -345,7 +345,7 @@ public final class Clients {
 
     private static void turnAway(ClientConnection client, ProtocolError error) {
         if (!client.isClosing()) {
-            client.session().fail(error);
+            client.fail(error);
             client.flush();
         }
     }

@@ -24,6 +24,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
@@ -108,7 +109,9 @@ public final class Login implements Authentication.Peer {
     private void startTimeout(long delayNanos) {
         loop.timers().cancel(timeout);
         timeout = loop.timers().after(delayNanos + connection.settings().authTimeoutNanos(), () -> {
-            session.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+            ProtocolError error = ProtocolError.AUTHENTICATION_TIMEOUT;
+            RefusalCause cause = isDeciding() ? RefusalCause.LOGIN_UNDECIDED : error.cause();
+            connection.fail(error, error.closeReason(), cause.of(error.text()));
             connection.flush();
         });
     }
@@ -175,9 +178,14 @@ public final class Login implements Authentication.Peer {
     public void admitted(UserIdentity user) {
         release();
         Account target = clients.accounts().find(user.accountName());
-        if (target == null || !target.tryConnect()) {
-            session.fail(
-                    target == null ? ProtocolError.FAILED_ACCOUNT_REGISTRATION : ProtocolError.MAX_ACCOUNT_CONNECTIONS);
+        if (target == null) {
+            connection.fail(ProtocolError.FAILED_ACCOUNT_REGISTRATION);
+            return;
+        }
+        if (!target.tryConnect()) {
+            ProtocolError error = ProtocolError.MAX_ACCOUNT_CONNECTIONS;
+            connection.fail(
+                    error, error.closeReason(), error.cause().of(error.text()).in(target.name()));
             return;
         }
         bound = true;
@@ -248,10 +256,7 @@ public final class Login implements Authentication.Peer {
             reportToCallout(result.callout());
         }
         Rejection rejection = result.rejection();
-        if (rejection.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
-            connection.logError(result.reason());
-        }
-        session.fail(rejection.error(), rejection.closeReason());
+        connection.fail(rejection.error(), rejection.closeReason(), result.refusal());
     }
 
     private void reportToCallout(AuthResult.ByCallout callout) {

@@ -4,7 +4,9 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConsoleOptions;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.websocket.ConsoleRequests;
 import dev.natsbroker.broker.websocket.HttpReply;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -83,11 +85,12 @@ public final class ConsoleSite implements ConsoleRequests {
         if (problem == null) {
             return null;
         }
-        log.warn("Console rejected origin %.200s at host %.200s: %s"
+        String text = "Console rejected origin %.200s at host %.200s: %s"
                 .formatted(
                         GoFormat.quote(request.get(HttpHeaderNames.ORIGIN, "")),
                         GoFormat.quote(request.get(HttpHeaderNames.HOST, "")),
-                        problem));
+                        problem);
+        log.refused(Level.WARN, RefusalCause.HANDSHAKE_FAILED.of(text));
         return error(HttpResponseStatus.FORBIDDEN, problem);
     }
 

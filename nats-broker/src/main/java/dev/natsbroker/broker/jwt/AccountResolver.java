@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.ResolverLimits;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -154,7 +156,10 @@ public final class AccountResolver {
             ready.renew().run();
         } catch (IllegalArgumentException e) {
             found.replace(account, text, before);
-            log.warn("The server cannot work with the newer JWT of account " + account + ": " + e.getMessage());
+            log.refused(
+                    Level.WARN,
+                    RefusalCause.ACCOUNT_NOT_LOADED.of(
+                            "The server cannot work with the newer JWT of account " + account + ": " + e.getMessage()));
         }
     }
 
@@ -217,8 +222,10 @@ public final class AccountResolver {
                         (tokens, failure) -> {
                             TokenAuthenticator next = asking;
                             if (failure != null) {
-                                log.warn("Account " + account + " could not be fetched from " + source + ": "
-                                        + reason(failure));
+                                log.refused(
+                                        Level.WARN,
+                                        RefusalCause.ACCOUNT_NOT_LOADED.of("Account " + account
+                                                + " could not be fetched from " + source + ": " + reason(failure)));
                             } else if (tokens.containsKey(account)) {
                                 next = putInForce(account, tokens, ready, asking);
                             }
@@ -272,7 +279,10 @@ public final class AccountResolver {
             return ready.inForce().get();
         } catch (RuntimeException e) { // any failure: clients are waiting for a result
             found.keySet().removeAll(accounts);
-            log.warn("The server cannot work with the accounts " + accounts + ": " + e.getMessage());
+            log.refused(
+                    Level.WARN,
+                    RefusalCause.ACCOUNT_NOT_LOADED.of(
+                            "The server cannot work with the accounts " + accounts + ": " + e.getMessage()));
             return asking;
         }
     }
@@ -314,10 +324,15 @@ public final class AccountResolver {
             if (token.subject().equals(account) && mode.trusted().contains(token.issuer())) {
                 return token;
             }
-            log.warn("The JWT from " + source + " for account " + account
-                    + " is for another account, or no trusted operator has signed it");
+            log.refused(
+                    Level.WARN,
+                    RefusalCause.ACCOUNT_NOT_LOADED.of("The JWT from " + source + " for account " + account
+                            + " is for another account, or no trusted operator has signed it"));
         } catch (InvalidTokenException e) {
-            log.warn("The JWT from " + source + " for account " + account + " cannot be used: " + e.getMessage());
+            log.refused(
+                    Level.WARN,
+                    RefusalCause.ACCOUNT_NOT_LOADED.of("The JWT from " + source + " for account " + account
+                            + " cannot be used: " + e.getMessage()));
         }
         return null;
     }
@@ -341,12 +356,18 @@ public final class AccountResolver {
         last.whenCompleteAsync(
                 (done, failure) -> {
                     if (failure != null) {
-                        log.warn("Not all accounts could be fetched again from " + source + ": " + reason(failure));
+                        log.refused(
+                                Level.WARN,
+                                RefusalCause.ACCOUNT_NOT_LOADED.of("Not all accounts could be fetched again from "
+                                        + source + ": " + reason(failure)));
                     }
                     try {
                         ready.renew().run();
                     } catch (IllegalArgumentException e) {
-                        log.warn("The accounts that were fetched again cannot be used: " + e.getMessage());
+                        log.refused(
+                                Level.WARN,
+                                RefusalCause.ACCOUNT_NOT_LOADED.of(
+                                        "The accounts that were fetched again cannot be used: " + e.getMessage()));
                     }
                 },
                 ready.worker());

@@ -7,7 +7,9 @@ import dev.natsbroker.broker.config.ImportOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.config.SharingCheck;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,8 +89,10 @@ final class AccountSet {
             signedExports.put(account.key(), read.exports());
             return true;
         } catch (IllegalArgumentException e) {
-            log.warn("The JWT of account " + account.key() + " cannot be used, and no client can authenticate in it: "
-                    + e.getMessage());
+            log.refused(
+                    Level.WARN,
+                    RefusalCause.ACCOUNT_NOT_LOADED.of("The JWT of account " + account.key()
+                            + " cannot be used, and no client can authenticate in it: " + e.getMessage()));
             return false;
         }
     }
@@ -104,7 +108,10 @@ final class AccountSet {
 
     private boolean isFine(String account, @Nullable String problem) {
         if (problem != null) {
-            log.warn("A part of the JWT of account " + account + " is ignored: " + problem);
+            log.refused(
+                    Level.WARN,
+                    RefusalCause.ACCOUNT_NOT_LOADED.of(
+                            "A part of the JWT of account " + account + " is ignored: " + problem));
         }
         return problem == null;
     }

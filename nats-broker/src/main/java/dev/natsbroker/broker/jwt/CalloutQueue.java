@@ -64,7 +64,7 @@ public final class CalloutQueue {
     }
 
     private static CompletionStage<AuthResult> rejected(String why) {
-        return CompletableFuture.completedFuture(
-                new AuthResult.Rejected("authentication error - auth callout: " + why));
+        return CompletableFuture.completedFuture(new AuthResult.Rejected(
+                "authentication error - auth callout: " + why, AuthResult.Rejection.CALLOUT_FAILED));
     }
 }

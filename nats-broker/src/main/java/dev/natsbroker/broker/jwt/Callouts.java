@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
+import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.auth.Permissions;
@@ -91,13 +92,22 @@ final class Callouts {
                 .thenCompose(request -> server.requests().ask(service.account(), SUBJECT, headers(service), request))
                 .thenComposeAsync(
                         answer -> {
+                            if (answer.isEmpty()) {
+                                return rejected(service, entry, Rejection.CALLOUT_ABSENT, "", "no answer");
+                            }
                             try {
-                                return accept.apply(read(service, user, answer))
+                                return accept.apply(read(service, user, answer.get()))
                                         .thenApply(result -> namingCallout(service, entry, result));
                             } catch (ServiceError e) {
-                                return rejected(service, entry, "Auth callout service returned an error: ", e);
+                                return rejected(
+                                        service,
+                                        entry,
+                                        Rejection.CREDENTIALS,
+                                        "Auth callout service returned an error: ",
+                                        e.getMessage());
                             } catch (InvalidTokenException e) {
-                                return rejected(service, entry, "", e);
+                                return rejected(
+                                        service, entry, e.rejectionOr(Rejection.CALLOUT_FAILED), "", e.getMessage());
                             }
                         },
                         slow);
@@ -111,11 +121,15 @@ final class Callouts {
 
     /** @param eventPrefix what nats-server puts before the reason in the event */
     private static CompletionStage<AuthResult> rejected(
-            Service service, @Nullable UserIdentity entry, String eventPrefix, RuntimeException why) {
+            Service service,
+            @Nullable UserIdentity entry,
+            Rejection rejection,
+            String eventPrefix,
+            @Nullable String why) {
         return CompletableFuture.completedFuture(new AuthResult.Rejected(
-                "authentication error - auth callout: " + why.getMessage(),
-                AuthResult.Rejection.CREDENTIALS,
-                new AuthResult.ByCallout(service.account(), eventPrefix + why.getMessage(), entry)));
+                "authentication error - auth callout: " + why,
+                rejection,
+                new AuthResult.ByCallout(service.account(), eventPrefix + why, entry)));
     }
 
     private byte[] request(Service service, String user, Credentials credentials, @Nullable UserIdentity entry) {

@@ -5,7 +5,9 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.text.GoFileError;
 import java.io.IOException;
 import java.util.HashSet;
@@ -181,7 +183,10 @@ public record OperatorMode(
         } catch (InvalidTokenException e) {
             problem = String.valueOf(e.getMessage());
         }
-        log.warn("The JWT of account " + key + " cannot be used, and no client can authenticate in it: " + problem);
+        log.refused(
+                Level.WARN,
+                RefusalCause.ACCOUNT_NOT_LOADED.of("The JWT of account " + key
+                        + " cannot be used, and no client can authenticate in it: " + problem));
         return null;
     }
 }

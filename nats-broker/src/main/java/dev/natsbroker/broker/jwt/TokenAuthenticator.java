@@ -96,8 +96,11 @@ public final class TokenAuthenticator implements Authenticator {
         try {
             return decision.get();
         } catch (InvalidTokenException | IllegalArgumentException e) {
+            AuthResult.Rejection rejection = e instanceof InvalidTokenException invalid
+                    ? invalid.rejectionOr(AuthResult.Rejection.CREDENTIALS)
+                    : AuthResult.Rejection.CREDENTIALS;
             return CompletableFuture.completedFuture(
-                    new AuthResult.Rejected("authentication error - user JWT not valid: " + e.getMessage()));
+                    new AuthResult.Rejected("authentication error - user JWT not valid: " + e.getMessage(), rejection));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jwt;
 
+import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.Permissions;
@@ -50,7 +51,9 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
             throw new InvalidTokenException("it has expired, or is not valid yet");
         }
         if (!account.token().isValidAt(now)) {
-            throw new InvalidTokenException("the JWT of its account has expired, or is not valid yet");
+            throw new InvalidTokenException(
+                    "the JWT of its account " + account.key() + " has expired, or is not valid yet",
+                    AuthResult.Rejection.ACCOUNT_EXPIRED);
         }
         if (account.hasRevoked(user)) {
             throw new InvalidTokenException("its account has revoked it");

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.lane;
 
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -26,7 +28,7 @@ public final class LaneFailures {
             memory.note(failure);
             StringWriter trace = new StringWriter();
             failure.printStackTrace(new PrintWriter(trace));
-            log.error(who + " failed: " + trace);
+            log.refused(Level.ERROR, RefusalCause.INTERNAL_ERROR.of(who + " failed: " + trace));
         } catch (OutOfMemoryError e) {
             memory.note(e); // no memory even for the message: the health check reports it
         }

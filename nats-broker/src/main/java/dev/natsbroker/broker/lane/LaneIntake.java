@@ -9,6 +9,10 @@ import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -32,6 +36,7 @@ public final class LaneIntake implements BatchedOutput {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Lane lane;
+    private final ServerLog log;
     private final PerThreadSlots<BatchPool> batchPools;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong waitingMessages = new AtomicLong();
@@ -49,18 +54,24 @@ public final class LaneIntake implements BatchedOutput {
      * @param onFailure is notified, on the lane, of receivers that threw
      */
     public LaneIntake(
-            Lane lane, long waitingMessagesMax, long waitingBytesMax, BiConsumer<LaneReceiver, Throwable> onFailure) {
-        this(lane, waitingMessagesMax, waitingBytesMax, onFailure, UnaryOperator.identity());
+            Lane lane,
+            ServerLog log,
+            long waitingMessagesMax,
+            long waitingBytesMax,
+            BiConsumer<LaneReceiver, Throwable> onFailure) {
+        this(lane, log, waitingMessagesMax, waitingBytesMax, onFailure, UnaryOperator.identity());
     }
 
     /** Creates an intake whose {@code interceptor} returns the replacement of each receiver. */
     public LaneIntake(
             Lane lane,
+            ServerLog log,
             long waitingMessagesMax,
             long waitingBytesMax,
             BiConsumer<LaneReceiver, Throwable> onFailure,
             UnaryOperator<LaneReceiver> interceptor) {
         this.lane = lane;
+        this.log = log;
         this.batchPools = new PerThreadSlots<>(() -> new BatchPool(this));
         this.waitingMessagesMax = waitingMessagesMax;
         this.waitingBytesMax = waitingBytesMax;
@@ -116,10 +127,12 @@ public final class LaneIntake implements BatchedOutput {
     /** Called on the lane. */
     void hand(LaneReceiver receiver, Message message, boolean refused) {
         try {
-            if (refused) {
-                receiver.refused(message);
-            } else {
+            if (!refused) {
                 receiver.receive(message);
+            } else if (!receiver.refused(message)) {
+                String text = "Dropped a message on " + Subjects.quote(message.subjectText()) + ": the queue of " + lane
+                        + " is full";
+                log.refused(Level.WARN, RefusalCause.REQUEST_DROPPED.of(text));
             }
         } catch (RuntimeException | Error e) {
             onFailure.accept(receiver, e);
@@ -201,11 +214,9 @@ public final class LaneIntake implements BatchedOutput {
         }
 
         @Override
-        public void refused(Message message) {
+        public boolean refused(Message message) {
             outcome.accept(null);
-            if (taker != null) {
-                taker.refused(message);
-            }
+            return taker != null && taker.refused(message);
         }
     }
 }

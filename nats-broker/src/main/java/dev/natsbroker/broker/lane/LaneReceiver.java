@@ -20,8 +20,14 @@ public interface LaneReceiver {
         return this;
     }
 
-    /** Handles a message that was rejected by {@link #admit} or a full backlog; its headers and payload are dropped. Called on the lane. */
-    default void refused(Message message) {}
+    /**
+     * Handles a message that was rejected by {@link #admit} or a full backlog; its headers and payload are dropped. Called on the lane.
+     *
+     * @return whether it has counted the refusal, which the intake does otherwise
+     */
+    default boolean refused(Message message) {
+        return false;
+    }
 
     /** Predicts what a stream would do with {@code message} now, without side effects. Called on the lane, for message tracing. */
     default @Nullable StreamOutcome foresee(Message message) {

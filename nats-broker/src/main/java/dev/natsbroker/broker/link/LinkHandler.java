@@ -1,9 +1,12 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -43,6 +46,9 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     /** The prefix of each log line about this connection. */
     public abstract String label();
 
+    /** Adds whom a refusal of this connection concerns. Any thread. */
+    protected abstract Refusal attribute(Refusal refusal);
+
     /** The server's log. */
     protected abstract ServerLog log();
 
@@ -72,9 +78,22 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         log().info(label() + text);
     }
 
-    /** Writes an error line about this connection. */
-    public final void logError(String text) {
-        log().error(label() + text);
+    /** Counts and logs what this connection is refused. Any thread. */
+    public final void refused(Level level, Refusal refusal) {
+        log().refused(level, attribute(refusal).loggedAfter(label()));
+    }
+
+    /** Counts a refusal, and logs it as an error. Any thread. */
+    public final void refused(RefusalCause cause, String text) {
+        refused(Level.ERROR, cause.of(text));
+    }
+
+    /** Counts and logs the error for which the connection is closed. */
+    public final void closeFor(CloseReason reason, String text) {
+        if (!isClosing()) {
+            refused(reason.cause(), text);
+            close(reason);
+        }
     }
 
     @Override
@@ -167,7 +186,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     @Override
     public final void slowConsumer(CloseReason reason, String detail) {
         if (!isClosing()) {
-            logInfo("Slow Consumer Detected: " + detail);
+            refused(Level.INFO, reason.cause().of("Slow Consumer Detected: " + detail));
             abort(reason);
         }
     }
@@ -207,7 +226,8 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     /** Logs a failed TLS handshake and closes the connection; see {@link #tlsFailed} for {@code probe}. */
     protected final void abortHandshake(String logText, boolean probe) {
         if (!isClosing()) {
-            log().write(probe ? ServerLog.Level.DEBUG : ServerLog.Level.ERROR, label() + logText);
+            RefusalCause cause = probe ? RefusalCause.HANDSHAKE_ABANDONED : RefusalCause.HANDSHAKE_FAILED;
+            refused(probe ? Level.DEBUG : Level.ERROR, cause.of(logText));
         }
         if (beginClose(CloseReason.TLS_HANDSHAKE_ERROR)) {
             link.discard();

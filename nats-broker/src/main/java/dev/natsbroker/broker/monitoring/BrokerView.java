@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.monitoring.refusals.Refusals;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -126,6 +127,16 @@ public interface BrokerView {
     @API(status = API.Status.INTERNAL)
     default FindingHistory findingHistory() {
         return new FindingHistory();
+    }
+
+    /**
+     * The counts of what the server has refused.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default Refusals refusals() {
+        return new Refusals(clients().log(), clients().clock());
     }
 
     /** Whether clients are accepted. */

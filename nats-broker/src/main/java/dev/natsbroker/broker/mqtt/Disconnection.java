@@ -4,6 +4,7 @@ import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import org.jspecify.annotations.Nullable;
 
 /** Why the server closes an MQTT connection, in the terms of monitoring and in those of the client. */
@@ -42,6 +43,15 @@ record Disconnection(CloseReason closeReason, ReasonCode code, String problem) {
         }
         return new Disconnection(
                 CloseReason.STORE_FAILURE, ReasonCode.UNSPECIFIED_ERROR, PacketWriter.printable(failure.toString()));
+    }
+
+    RefusalCause cause() {
+        return switch (code) {
+            case NOT_AUTHORIZED -> RefusalCause.PUBLISH_DENIED;
+            case QUOTA_EXCEEDED -> RefusalCause.MQTT_LIMIT;
+            case UNSPECIFIED_ERROR -> RefusalCause.INTERNAL_ERROR;
+            default -> closeReason.cause();
+        };
     }
 
     /** A client that meets a limit or lacks a permission has violated no protocol. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.mqtt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.link.Chunk;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
@@ -14,7 +16,6 @@ import dev.natsbroker.broker.mqtt.packet.PublishFlags;
 import dev.natsbroker.broker.mqtt.session.MqttSubscription;
 import dev.natsbroker.broker.mqtt.session.OutboundPublish;
 import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
-import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ final class LiveDelivery {
                         topic);
         int payloadLength = message.bodyLength() - message.headersLength();
         if (topicLength < 0 || !writer.fits(topicLength, 0, payloadLength)) {
-            device.loop().count(MqttCounters.Event.DROPPED);
+            writer.droppedUnfit(new String(message.shownBuffer(), message.shownOffset(), message.shownLength(), UTF_8));
             return false;
         }
         link.begin(target, batch);

@@ -18,6 +18,8 @@ import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
@@ -75,7 +77,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     @Override
     public void greet(boolean admitted, boolean withInfo) {
         if (!admitted) {
-            fail(ProtocolError.MAX_CONNECTIONS);
+            connection.fail(ProtocolError.MAX_CONNECTIONS);
         }
     }
 
@@ -91,9 +93,9 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
 
     private void closeWithoutConnect(Duration timeout) {
         if (clientId == null && !connection.isClosing()) {
-            loop.log()
-                    .warn(connection.label() + "Authentication Timeout: no MQTT CONNECT within " + timeout.toMillis()
-                            + " ms; for slow links, raise the timeout in the authorization block of mqtt");
+            String text = "Authentication Timeout: no MQTT CONNECT within " + timeout.toMillis()
+                    + " ms; for slow links, raise the timeout in the authorization block of mqtt";
+            connection.refused(Level.WARN, RefusalCause.LOGIN_TIMEOUT.of(text));
             connection.close(CloseReason.AUTHENTICATION_TIMEOUT);
         }
     }
@@ -126,7 +128,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
         loop.cancel(loginTimeout);
         loginTimeout = loop.after(LOGIN_TIMEOUT, () -> {
             String problem = "the login was not checked within " + LOGIN_TIMEOUT.toMinutes() + " minutes";
-            loop.log().warn(connection.label() + "Authentication Timeout: " + problem);
+            connection.refused(Level.WARN, RefusalCause.LOGIN_UNDECIDED.of("Authentication Timeout: " + problem));
             close(new Disconnection(CloseReason.AUTHENTICATION_TIMEOUT, ReasonCode.SERVER_BUSY, problem));
         });
         resources.logins().add(this);
@@ -229,7 +231,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
             if (reason.closeReason() == CloseReason.STORE_FAILURE) {
                 loop.count(MqttCounters.Event.STORE_FAILURE);
             }
-            loop.log().error(connection.label() + reason.logText());
+            connection.refused(reason.cause(), reason.logText());
             close(reason);
         }
     }
@@ -237,21 +239,9 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     void takenOver() {
         if (!connection.isClosing()) {
             loop.count(MqttCounters.Event.TAKEOVER);
-            loop.log()
-                    .warn(connection.label() + "Replaced by a client with the same client ID "
-                            + Subjects.quote(String.valueOf(clientId)));
+            String text = "Replaced by a client with the same client ID " + Subjects.quote(String.valueOf(clientId));
+            connection.refused(Level.WARN, RefusalCause.CLIENT_REPLACED.of(text));
             connection.close(CloseReason.DUPLICATE_CLIENT_ID);
-        }
-    }
-
-    @Override
-    public void fail(ProtocolError error, @Nullable CloseReason reason) {
-        switch (error) {
-            case AUTHORIZATION_VIOLATION, STALE_CONNECTION -> loop.clients().debug(connection, error.text());
-            default -> loop.log().error(connection.label() + error.text());
-        }
-        if (reason != null) {
-            connection.close(reason);
         }
     }
 

@@ -158,7 +158,7 @@ final class PacketDispatcher {
         }
         Stages.onFailure(subscribes.removeDenied(), device.protocol()::failed);
         if (device.login().signed() != null && !device.login().mayHaveSubscriptions(live.size())) {
-            device.protocol().fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
+            device.connection().fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
         }
     }
 

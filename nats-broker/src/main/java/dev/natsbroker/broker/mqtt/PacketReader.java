@@ -59,7 +59,7 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
     private void checkKeepAlive(long limitNanos) {
         long silence = isWaiting() ? 0 : now() - lastPacketNanos;
         if (silence >= limitNanos) {
-            protocol.fail(ProtocolError.STALE_CONNECTION);
+            connection.fail(ProtocolError.STALE_CONNECTION);
         } else {
             keepAlive = loop.after(Duration.ofNanos(limitNanos - silence), () -> checkKeepAlive(limitNanos));
         }

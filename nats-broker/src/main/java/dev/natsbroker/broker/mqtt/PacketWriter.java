@@ -16,6 +16,9 @@ import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.OutboundPublish;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
@@ -31,7 +34,6 @@ import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 
 /** Sends packets to one client. The frequent ones are written in place, all others by the codec. Owned by the event loop. */
@@ -182,16 +184,32 @@ final class PacketWriter {
         Publication message = publish.message();
         String topic = Topics.toTopic(message.subject());
         long now = message.expires() ? loop.nowMillis() : 0;
-        boolean isSent = topic != null
-                && (publish.dup() || now == 0 || message.secondsLeft(now) > 0)
-                && write(publish, topic, now);
-        if (isSent) {
-            trace.out(publish, Objects.requireNonNull(topic));
+        if (!publish.dup() && now != 0 && message.secondsLeft(now) <= 0) {
+            dropped(RefusalCause.MQTT_MESSAGE_EXPIRED, message.subject(), "has expired");
+            return false;
         }
-        if (!isSent || publish.dup()) {
-            loop.count(isSent ? MqttCounters.Event.RESENT : MqttCounters.Event.DROPPED);
+        if (topic == null || !write(publish, topic, now)) {
+            droppedUnfit(message.subject());
+            return false;
         }
-        return isSent;
+        trace.out(publish, topic);
+        if (publish.dup()) {
+            loop.count(MqttCounters.Event.RESENT);
+        }
+        return true;
+    }
+
+    /** Counts a message that is too large for the client, or has no topic. Any thread. */
+    void droppedUnfit(String subject) {
+        dropped(
+                RefusalCause.MQTT_MESSAGE_UNFIT,
+                subject,
+                "exceeds the client's maximum packet size, or has no valid topic");
+    }
+
+    private void dropped(RefusalCause cause, String subject, String why) {
+        loop.count(MqttCounters.Event.DROPPED);
+        connection.refused(Level.DEBUG, cause.of("Dropped a message on " + Subjects.quote(subject) + " that " + why));
     }
 
     private boolean write(OutboundPublish publish, String topic, long nowMillis) {

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
@@ -85,7 +86,7 @@ final class PublishGuard {
             if (!limits.isAnnounced() || message.qos() == 0) {
                 throw tooLarge;
             }
-            stores.loop.log().error(connection.label() + "MQTT message refused: " + tooLarge.getMessage());
+            connection.refused(RefusalCause.MESSAGE_TOO_LARGE, "MQTT message refused: " + tooLarge.getMessage());
             return new Verdict(null, ReasonCode.QUOTA_EXCEEDED);
         }
     }
@@ -129,9 +130,9 @@ final class PublishGuard {
         if (permissions.mayPublish(message)) {
             return true;
         }
-        stores.loop
-                .log()
-                .error(connection.label() + "Publish Violation - Subject "
+        connection.refused(
+                RefusalCause.PUBLISH_DENIED,
+                "Publish Violation - Subject "
                         + Subjects.quote(message.subjectBuffer(), message.subjectOffset(), message.subjectLength()));
         return false;
     }

@@ -8,6 +8,8 @@ import dev.natsbroker.broker.mqtt.session.ReceivedPackets;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -230,10 +232,14 @@ final class PublishPipeline {
 
     private void report(Throwable failure) {
         device.loop().count(MqttCounters.Event.STORE_FAILURE);
-        device.loop()
-                .log()
-                .warn(device.connection().label() + "MQTT message not stored: "
-                        + Stages.cause(failure).getMessage());
+        RefusalCause cause = StoreException.is(failure, StoreException.Kind.QUOTA)
+                ? RefusalCause.MQTT_LIMIT
+                : RefusalCause.MQTT_STORE_FAILED;
+        device.connection()
+                .refused(
+                        Level.WARN,
+                        cause.of("MQTT message not stored: "
+                                + Stages.cause(failure).getMessage()));
     }
 
     /** A packet from when it is read until its response. */

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.mqtt.session.MqttSubscription;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
@@ -126,9 +127,8 @@ final class SubscribeHandler {
         if (!StoreException.is(failure, StoreException.Kind.QUOTA)) {
             return CompletableFuture.failedFuture(failure);
         }
-        device.loop()
-                .log()
-                .error(device.connection().label() + "MQTT subscription refused at a limit: " + failure.getMessage());
+        device.connection()
+                .refused(RefusalCause.MQTT_LIMIT, "MQTT subscription refused at a limit: " + failure.getMessage());
         boolean areMixed = !packets.stream().allMatch(SubscribeHandler::hasOnlyQos0);
         List<MqttSubscribeMessage> again = new ArrayList<>();
         for (int i = 0; i < packets.size(); i++) {
@@ -198,10 +198,10 @@ final class SubscribeHandler {
             byte[] subject = text.getBytes(UTF_8);
             if (device.connection().settings().hasTooManyTokens(subject)
                     || !device.permissions().maySubscribe(subject, queue)) {
-                device.loop()
-                        .log()
-                        .error(device.connection().label() + "Subscription Violation - Subject "
-                                + Subjects.quote(subject));
+                device.connection()
+                        .refused(
+                                RefusalCause.SUBSCRIPTION_DENIED,
+                                "Subscription Violation - Subject " + Subjects.quote(subject));
                 return false;
             }
         }
@@ -214,7 +214,6 @@ final class SubscribeHandler {
         private final Map<String, MqttSubscription> granted = new LinkedHashMap<>();
         private final Map<String, MqttSubscription> withRetained = new LinkedHashMap<>();
         private int count = live.size();
-        private int refusedByAccount;
 
         SubAck decide(MqttSubscribeMessage packet) {
             int id = (int) PropertyValues.number(
@@ -267,10 +266,10 @@ final class SubscribeHandler {
 
         private boolean reserve() {
             if (!device.login().mayHaveSubscriptions(count + 1)) {
-                device.loop()
-                        .log()
-                        .error(device.connection().label() + "maximum subscriptions exceeded at " + count
-                                + "; raise max_subscriptions");
+                device.connection()
+                        .refused(
+                                RefusalCause.SUBSCRIPTION_LIMIT,
+                                "maximum subscriptions exceeded at " + count + "; raise max_subscriptions");
                 return false;
             }
             if (!session.hasRoomForFilters(count + 1 - live.size())) {
@@ -283,14 +282,13 @@ final class SubscribeHandler {
 
         private void refuseByAccount() {
             device.loop().count(MqttCounters.Event.FILTER_REFUSED);
-            if (refusedByAccount++ == 0) {
-                device.loop()
-                        .log()
-                        .error(device.connection().label()
-                                + "MQTT subscription refused: the account's kept sessions may have "
-                                + device.loop().options().get(MqttKeys.MAX_SESSION_FILTERS)
-                                + " filters: raise mqtt max_session_filters, or end unused sessions");
-            }
+
+            device.connection()
+                    .refused(
+                            RefusalCause.MQTT_LIMIT,
+                            "MQTT subscription refused: the account's kept sessions may have "
+                                    + device.loop().options().get(MqttKeys.MAX_SESSION_FILTERS)
+                                    + " filters: raise mqtt max_session_filters, or end unused sessions");
         }
 
         private static boolean wantsRetained(MqttSubscriptionOption option, boolean isNew) {

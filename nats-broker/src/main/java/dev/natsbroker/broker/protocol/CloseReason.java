@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.protocol;
 
+import dev.natsbroker.broker.refusal.RefusalCause;
+
 /** Why a connection was closed, with the text that monitoring and disconnect events show. */
 public enum CloseReason {
     /** The client closed its side. */
@@ -76,5 +78,29 @@ public enum CloseReason {
     /** The text shown to operators. */
     public String text() {
         return text;
+    }
+
+    /** How it is counted when the server closes a connection with an error for this reason. */
+    public RefusalCause cause() {
+        return switch (this) {
+            case CLIENT_CLOSED, WRITE_ERROR, READ_ERROR, SERVER_SHUTDOWN, KICKED, ROUTE_REMOVED ->
+                RefusalCause.INTERNAL_ERROR; // no error of the peer leads to these
+            case AUTHENTICATION_TIMEOUT -> RefusalCause.LOGIN_TIMEOUT;
+            case AUTHENTICATION_FAILURE, MISSING_ACCOUNT, PROXY_NOT_TRUSTED, PROXY_REQUIRED ->
+                RefusalCause.LOGIN_REJECTED;
+            case AUTHENTICATION_EXPIRED, CREDENTIALS_REVOKED -> RefusalCause.CREDENTIALS_ENDED;
+            case TLS_HANDSHAKE_ERROR -> RefusalCause.HANDSHAKE_FAILED;
+            case SLOW_CONSUMER_PENDING_BYTES, SLOW_CONSUMER_WRITE_DEADLINE -> RefusalCause.SLOW_CONSUMER;
+            case STALE_CONNECTION -> RefusalCause.STALE_CONNECTION;
+            case PARSE_ERROR, PROTOCOL_VIOLATION, BAD_CLIENT_PROTOCOL_VERSION, NO_RESPONDERS_REQUIRES_HEADERS ->
+                RefusalCause.PROTOCOL_VIOLATION;
+            case MAX_CONNECTIONS_EXCEEDED, MAX_ACCOUNT_CONNECTIONS_EXCEEDED -> RefusalCause.CONNECTION_LIMIT;
+            case MAX_PAYLOAD_EXCEEDED, MAX_CONTROL_LINE_EXCEEDED -> RefusalCause.MESSAGE_TOO_LARGE;
+            case MAX_SUBSCRIPTIONS_EXCEEDED -> RefusalCause.SUBSCRIPTION_LIMIT;
+            case WRONG_PORT, DUPLICATE_ROUTE, DUPLICATE_SERVER_NAME, CLUSTER_NAME_CONFLICT ->
+                RefusalCause.LINK_REJECTED;
+            case DUPLICATE_CLIENT_ID -> RefusalCause.CLIENT_REPLACED;
+            case STORE_FAILURE -> RefusalCause.MQTT_STORE_FAILED;
+        };
     }
 }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.protocol;
 
+import dev.natsbroker.broker.refusal.RefusalCause;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,5 +72,16 @@ public enum ProtocolError {
     /** The reason with which the connection is closed, or null if it stays open. */
     public @Nullable CloseReason closeReason() {
         return closeReason;
+    }
+
+    /** How it is counted. */
+    public RefusalCause cause() {
+        return switch (this) {
+            case ACCOUNT_EXPIRED -> RefusalCause.ACCOUNT_EXPIRED;
+            case CONNECTION_THROTTLED -> RefusalCause.HANDSHAKE_RATE;
+            case MAX_SUBSCRIPTIONS -> RefusalCause.SUBSCRIPTION_LIMIT;
+            case INVALID_SUBJECT, INVALID_PUBLISH_SUBJECT -> RefusalCause.INVALID_SUBJECT;
+            default -> Objects.requireNonNull(closeReason).cause();
+        };
     }
 }

@@ -76,7 +76,11 @@ public final class ServiceImport implements AccountBridge {
     @Override
     public int cross(Message request, MessageSource source, Router router, @Nullable Trace trace) {
         AccountHops hops = router.hops();
-        if (source.isImportedElsewhere() || !hops.mayBegin()) {
+        if (source.isImportedElsewhere()) {
+            return 0;
+        }
+        if (!hops.mayBegin()) {
+            guard.refusedLoop(request);
             return 0;
         }
         // Must come first, since publishing reuses the batch's subject buffer. Skips the server's own messages: one

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.runtime;
 
 import dev.natsbroker.broker.log.Severity;
+import dev.natsbroker.broker.refusal.Refusal;
+import org.apiguardian.api.API;
 
 /**
  * The broker's operational log. Messages match those that operators' tools know from nats-server; the line format is up to the implementation.
@@ -43,6 +45,18 @@ public interface ServerLog {
 
     /** Whether this level is enabled; callers check it before building expensive messages. */
     boolean isEnabled(Level level);
+
+    /**
+     * Reports what the server has refused, dropped or failed to do. The log of a running broker counts it, and throttles its lines.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default void refused(Level level, Refusal refusal) {
+        if (isEnabled(level)) {
+            write(level, refusal.line());
+        }
+    }
 
     /** Writes a line of level {@link Level#INFO}. */
     default void info(String text) {

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.SharedPages;
 import dev.natsbroker.broker.monitoring.pages.MonitoringPages;
+import dev.natsbroker.broker.monitoring.refusals.Refusals;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.server.accounts.AccountService;
@@ -62,7 +63,9 @@ public final class BrokerRuntime {
      *
      * @throws IllegalArgumentException if the options cannot be used
      */
-    public BrokerRuntime(BrokerOptions given, Environment environment) {
+    public BrokerRuntime(BrokerOptions given, Environment outside) {
+        Refusals refusals = new Refusals(outside.log(), outside.clock());
+        Environment environment = outside.withLog(refusals);
         this.logins = LoginServices.of(given, environment, this::clusterName);
         this.initial = ConfigurationCheck.load(given, environment, logins);
         BrokerOptions options = initial.options();
@@ -71,6 +74,7 @@ public final class BrokerRuntime {
         Network network = environment.machine().network(options.engine(), clock, environment.random());
         ControlLane control =
                 ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);
+        refusals.summarizeOn(control.lane());
         Accounts accounts = services.add(
                         new AccountService(options, environment, logins.serverId(), this::clusterName, control))
                 .accounts();
@@ -84,7 +88,15 @@ public final class BrokerRuntime {
                 environment.random(),
                 memory);
         this.state = services.add(new BrokerState(
-                options, clock, logins.serverId(), clients, accounts, network.contexts(), memory, auth::accountToken));
+                options,
+                clock,
+                logins.serverId(),
+                clients,
+                accounts,
+                network.contexts(),
+                memory,
+                auth::accountToken,
+                refusals));
         this.server = new ServerContext(environment, state, network, control, memory);
     }
 
@@ -278,6 +290,7 @@ public final class BrokerRuntime {
         auth.stopWorkers();
         server.control().lane().close();
         server.network().close();
+        state.refusals().summarize();
     }
 
     private void locked(Runnable change) {

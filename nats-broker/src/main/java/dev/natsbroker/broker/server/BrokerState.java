@@ -10,6 +10,7 @@ import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.refusals.Refusals;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.MemoryWatch;
@@ -38,6 +39,7 @@ final class BrokerState implements BrokerView, Service {
     private final List<LoopContext> loops;
     private final MemoryWatch memory;
     private final UnaryOperator<String> accountTokens;
+    private final Refusals refusals;
     private final Moment startedAt;
     private final FindingHistory findingHistory = new FindingHistory();
     private final Map<String, PartView> parts = new ConcurrentHashMap<>();
@@ -59,7 +61,8 @@ final class BrokerState implements BrokerView, Service {
             Accounts accounts,
             List<LoopContext> loops,
             MemoryWatch memory,
-            UnaryOperator<String> accountTokens) {
+            UnaryOperator<String> accountTokens,
+            Refusals refusals) {
         this.options = options;
         this.clock = clock;
         this.serverId = serverId;
@@ -68,6 +71,7 @@ final class BrokerState implements BrokerView, Service {
         this.loops = loops;
         this.memory = memory;
         this.accountTokens = accountTokens;
+        this.refusals = refusals;
         this.startedAt = Moment.now(clock);
         this.optionsLoadedAt = startedAt;
     }
@@ -220,6 +224,11 @@ final class BrokerState implements BrokerView, Service {
     @Override
     public FindingHistory findingHistory() {
         return findingHistory;
+    }
+
+    @Override
+    public Refusals refusals() {
+        return refusals;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.ClaimsCheck;
 import dev.natsbroker.broker.jwt.InvalidClaimsException;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,12 +48,10 @@ record ClaimsServices(
             AccountRegistry.Update update = accounts.update(account, text);
             return server.message("data", new Done(update.account(), OK, update.result()));
         } catch (InvalidClaimsException e) {
-            return server.message(
-                    "error", new Failed(e.account(), FAILED, "jwt validation failed - " + e.getMessage()));
+            return failure(e.account(), "jwt validation failed - " + e.getMessage());
         } catch (IllegalArgumentException e) {
             String shown = account == null ? NO_ACCOUNT : account;
-            return server.message(
-                    "error", new Failed(shown, FAILED, "jwt update resulted in error - " + e.getMessage()));
+            return failure(shown, "jwt update resulted in error - " + e.getMessage());
         }
     }
 
@@ -62,14 +61,14 @@ record ClaimsServices(
             accounts.delete(named);
             return server.message("data", new Done(null, OK, "deleted " + named.size() + " accounts"));
         } catch (IllegalArgumentException e) {
-            return server.message(
-                    "error",
-                    new Failed(
-                            null,
-                            FAILED,
-                            "delete accounts request by " + ClaimsCheck.senderOf(text) + " failed - "
-                                    + e.getMessage()));
+            return failure(
+                    null, "delete accounts request by " + ClaimsCheck.senderOf(text) + " failed - " + e.getMessage());
         }
+    }
+
+    private byte[] failure(@Nullable String account, String description) {
+        server.countError(RefusalCause.REQUEST_INVALID, description);
+        return server.message("error", new Failed(account, FAILED, description));
     }
 
     private ClaimsCheck check() {

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ReportedCluster;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -65,5 +67,10 @@ final class ServerIdentity implements JsonWritable {
                 .with("timestamp", view.now())
                 .with("server", this)
                 .inline(members));
+    }
+
+    /** Counts the error with which a system request is answered. */
+    void countError(RefusalCause cause, String error) {
+        view.refusals().refused(Level.DEBUG, cause.of("A system request has failed: " + error));
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.system;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.json.RawJson;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,10 @@ record SystemResponse(@Nullable Object data, int code, String error) {
 
     /** The complete response of {@code server}. */
     byte[] encode(ServerIdentity server) {
+        if (code != 0) {
+            server.countError(
+                    code == BAD_REQUEST ? RefusalCause.REQUEST_INVALID : RefusalCause.REQUEST_DECLINED, error);
+        }
         return GoJson.compact(new JsonObject()
                 .with("server", server)
                 .withNonNull("data", data)

@@ -11,6 +11,8 @@ import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Pages;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -272,7 +274,7 @@ public final class SystemServices {
             return List.of(
                     SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server));
         } catch (RuntimeException | Error e) {
-            context.log().error("Request " + request + " failed: " + e);
+            context.log().refused(Level.ERROR, RefusalCause.INTERNAL_ERROR.of("Request " + request + " failed: " + e));
             return List.of(refusal("internal error, see the log of the server"));
         }
     }

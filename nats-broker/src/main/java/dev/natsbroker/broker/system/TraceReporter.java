@@ -2,13 +2,13 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.trace.Trace;
 import dev.natsbroker.broker.trace.TraceHeaders;
 import dev.natsbroker.broker.trace.TraceReports;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Writes message trace reports off the event loops, and publishes them. Thread-safe. */
@@ -16,13 +16,11 @@ final class TraceReporter implements TraceReports {
     /** Clients can request traces faster than reports are written. */
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int LOGGED_LENGTH = 256;
 
     private final ServerIdentity server;
     private final SystemContext context;
     private final AtomicLong waitingBytes = new AtomicLong();
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     TraceReporter(SystemContext context, ServerIdentity server) {
         this.context = context;
@@ -53,10 +51,10 @@ final class TraceReporter implements TraceReports {
 
     @Override
     public void rejectOrigin(String account) {
-        context.log()
-                .error("Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
-                        + " with value="
-                        + Subjects.quote(account.substring(0, Math.min(account.length(), LOGGED_LENGTH))));
+        String text = "Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
+                + " with value="
+                + Subjects.quote(account.substring(0, Math.min(account.length(), LOGGED_LENGTH)));
+        context.log().refused(Level.ERROR, RefusalCause.TRACE_DROPPED.of(text));
     }
 
     private void send(Trace trace) {
@@ -78,11 +76,8 @@ final class TraceReporter implements TraceReports {
     }
 
     private void dropped(Trace trace, String why) {
-        if (!hasWarned.getAndSet(true)) {
-            context.log()
-                    .warn("Dropped the report on a traced message of account "
-                            + Subjects.quote(trace.account().name()) + ": " + why);
-            context.lane().execute(() -> context.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
-        }
+        String account = trace.account().name();
+        String text = "Dropped the report on a traced message of account " + Subjects.quote(account) + ": " + why;
+        context.log().refused(Level.WARN, RefusalCause.TRACE_DROPPED.of(text).in(account));
     }
 }

@@ -7,6 +7,9 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -68,8 +71,17 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     void begin() {
         long nanos = listener.options().handshakeTimeout().toNanos();
         if (nanos > 0) {
-            timeout = loop.timers().after(nanos, this::close);
+            timeout = loop.timers()
+                    .after(nanos, () -> closeFor(RefusalCause.HANDSHAKE_ABANDONED, "websocket handshake timeout"));
         }
+    }
+
+    private void closeFor(RefusalCause cause, String text) {
+        ChannelHandlerContext added = context;
+        if (added != null && added.channel().isActive()) {
+            report(Level.DEBUG, cause.of(text).loggedAfter(address(added) + " - "), added);
+        }
+        close();
     }
 
     private void close() {
@@ -199,7 +211,13 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void fail(ChannelHandlerContext channel, String reason) {
-        listener.log().error(address(channel) + " - websocket handshake error: " + reason);
+        String text = "websocket handshake error: " + reason;
+        report(Level.ERROR, RefusalCause.HANDSHAKE_FAILED.of(text).loggedAfter(address(channel) + " - "), channel);
+    }
+
+    private void report(Level level, Refusal refusal, ChannelHandlerContext channel) {
+        InetSocketAddress remote = (InetSocketAddress) channel.channel().remoteAddress();
+        listener.log().refused(level, refusal.by(remote.getAddress().getHostAddress()));
     }
 
     private static String address(ChannelHandlerContext channel) {
@@ -257,7 +275,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
 
     @Override
     public void throttled() {
-        close();
+        closeFor(RefusalCause.HANDSHAKE_RATE, "too many TLS handshakes");
     }
 
     @Override
@@ -274,7 +292,11 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     public void tlsFailed(String problem, boolean probe) {
         ChannelHandlerContext added = context;
         if (added != null && added.channel().isActive()) {
-            listener.log().error("websocket: TLS handshake error from " + address(added) + ": " + problem);
+            RefusalCause cause = probe ? RefusalCause.HANDSHAKE_ABANDONED : RefusalCause.HANDSHAKE_FAILED;
+            report(
+                    Level.ERROR,
+                    cause.of("websocket: TLS handshake error from " + address(added) + ": " + problem),
+                    added);
         }
         loop.execute(this::close); // deferred, because TLS may be about to send the alert that reports the cause to the
         // client

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,7 +14,8 @@ class CapturedSubjectsTest {
 
     private void importStream(String subject, String to) {
         importer.captured()
-                .ofStreamImports(List.of(new StreamImport(exporter, SubjectPairing.of(subject, to), importer, false)));
+                .ofStreamImports(List.of(
+                        new StreamImport(exporter, SubjectPairing.of(subject, to), importer, false, new Slf4jLog())));
     }
 
     private boolean isCaptured(String subject) {

@@ -36,6 +36,7 @@ final class PackageTable {
         row("text");
         row("subject", "text");
         row("log", "text");
+        row("refusal");
         row("runtime", "log", "text");
         row("message", "json", "subject");
         row("protocol", "json", "message", "subject");
@@ -104,7 +105,7 @@ final class PackageTable {
         row("replication.log", "replication", "disk");
         row("replication.ratis", "replication.log", "replication", "disk");
         row("operation", "runtime");
-        row("lane", "operation", "message", "runtime");
+        row("lane", "operation", "message", "subject", "runtime");
         row("jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.info", "jetstream.model", "json");
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");
@@ -243,6 +244,7 @@ final class PackageTable {
                         "account",
                         "auth",
                         "routing"));
+        row("monitoring.refusals", "lane", "runtime");
         monitoringRow("monitoring");
         monitoringRow("monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
         monitoringRow("monitoring.findings", "monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
@@ -387,6 +389,7 @@ final class PackageTable {
     private static void monitoringRow(String name, String... allowed) {
         Set<String> row = new LinkedHashSet<>(Arrays.asList(allowed));
         row.addAll(List.of(
+                "monitoring.refusals",
                 "cluster",
                 "cluster.route",
                 "cluster.leaf",
@@ -457,6 +460,7 @@ final class PackageTable {
         boolean readsOption = row.contains("config") && used.equals("config.option"); // the type of the constants there
         return user.equals(used)
                 || readsOption
+                || used.equals("refusal") // every part counts what it refuses
                 || row.contains(used)
                 || (mayUseEngine && used.startsWith(ENGINE + "."));
     }

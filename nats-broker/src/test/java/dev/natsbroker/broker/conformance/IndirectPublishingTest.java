@@ -2,8 +2,11 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.monitoring.refusals.Counted;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -117,7 +120,7 @@ class IndirectPublishingTest {
     @TempDir
     private Path folder;
 
-    private TestServer server;
+    private EmbeddedServer server;
     private JetStreamWire owner;
     private JetStreamWire team;
 
@@ -633,7 +636,7 @@ class IndirectPublishingTest {
 
             team.publish("TEAM." + prefix + ".STREAM.DELETE.ORDERS", "");
             expectWarningAbout(DELETE);
-            team.publish("TEAM." + prefix + ".STREAM.DELETE.ORDERS", "");
+            Counted.assertCounted(server.broker().view().refusals(), RefusalCause.INDIRECT_PUBLISH_DENIED);
 
             assertThat(owner.api("STREAM.INFO.ORDERS", "")).doesNotContain("\"error\"");
             assertThat(other.api("STREAM.INFO.ORDERS", "")).doesNotContain("\"error\"");

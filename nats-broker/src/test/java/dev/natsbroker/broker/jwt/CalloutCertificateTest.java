@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +67,11 @@ class CalloutCertificateTest {
         return authenticator.authenticate(credentials).toCompletableFuture().join();
     }
 
-    private CompletableFuture<byte[]> answerNothing(String account, String subject, byte[] headers, byte[] request) {
+    private CompletableFuture<Optional<byte[]>> answerNothing(
+            String account, String subject, byte[] headers, byte[] request) {
         String claims = new String(request, StandardCharsets.US_ASCII).split("\\.")[1];
         requests.add(new JsonMapper().readTree(Base64.getUrlDecoder().decode(claims)));
-        return CompletableFuture.completedFuture(new byte[0]);
+        return CompletableFuture.completedFuture(Optional.of(new byte[0]));
     }
 
     private static X509Certificate certificate() throws IOException, CertificateException {

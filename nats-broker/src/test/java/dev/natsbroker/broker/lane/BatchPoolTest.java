@@ -3,6 +3,7 @@ package dev.natsbroker.broker.lane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class BatchPoolTest {
     private final Lane lane = Lane.start("test-lane", new ManualClock(Instant.EPOCH), failure -> {});
-    private final BatchPool batchPool = new BatchPool(new LaneIntake(lane, 1000, 1 << 20, (receiver, failure) -> {}));
+    private final BatchPool batchPool =
+            new BatchPool(new LaneIntake(lane, new Slf4jLog(), 1000, 1 << 20, (receiver, failure) -> {}));
 
     @AfterEach
     void close() {

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -242,7 +243,8 @@ class HostedLaneTest {
 
     /** As a connection of the loop does at the end of a read. */
     private void deliver(String text) {
-        LaneIntake intake = new LaneIntake(lane, 10, 1000, (receiver, failure) -> failures.add(failure));
+        LaneIntake intake =
+                new LaneIntake(lane, new Slf4jLog(), 10, 1000, (receiver, failure) -> failures.add(failure));
         DeliveryBatch batch = new DeliveryBatch(0, () -> {});
         byte[] subject = "a".getBytes(StandardCharsets.UTF_8);
         Subscription subscription = new Subscription(

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -29,8 +30,9 @@ class LaneIntakeTest {
         }
 
         @Override
-        public void refused(Message message) {
+        public boolean refused(Message message) {
             received.add("refused " + show(message));
+            return true;
         }
     };
 
@@ -200,7 +202,7 @@ class LaneIntakeTest {
     }
 
     private LaneIntake intake(long messages, long bytes) {
-        return new LaneIntake(lane, messages, bytes, (failed, failure) -> failures.add(failure));
+        return new LaneIntake(lane, new Slf4jLog(), messages, bytes, (failed, failure) -> failures.add(failure));
     }
 
     private void deliver(MessageSink sink, String subject, String reply, String headers, String payload) {

@@ -420,8 +420,8 @@ class FindingsTest {
             IntStream.range(0, 500).forEach(sid -> slow.send("SUB flood " + sid + "\r\n"));
             client.send("PUB flood 100000\r\n" + "x".repeat(100_000) + "\r\n");
 
-            assertThat(expect("warning client_dropped").path("title").asString())
-                    .startsWith("Client slow");
+            assertThat(expect("warning client_dropped").path("cause").asString())
+                    .startsWith("This concerns \"slow\" at 127.0.0.1");
         }
     }
 

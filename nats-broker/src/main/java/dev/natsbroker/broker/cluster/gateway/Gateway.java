@@ -8,6 +8,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 
@@ -66,7 +67,9 @@ abstract class Gateway extends PeerSession {
 
     @Override
     public void onError(byte[] bytes, int offset, int length) {
-        connection.logError("Gateway Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
+        connection.refused(
+                RefusalCause.LINK_REJECTED,
+                "Gateway Error " + new String(bytes, offset, length, StandardCharsets.UTF_8));
         connection.close(CloseReason.PARSE_ERROR);
     }
 }

@@ -24,8 +24,10 @@ import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Objects;
@@ -282,14 +284,17 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         }
         byte[] denied = IndirectPublishing.deniedForLeafNode(permissions, account, message);
         if (denied != null) {
-            connection.logError("Publish Violation - the reply subject or schedule subject " + Subjects.quote(denied)
-                    + " of a message needs the permission to publish there");
+            String text = "Publish Violation - the reply subject or schedule subject " + Subjects.quote(denied)
+                    + " of a message needs the permission to publish there";
+            connection.refused(Level.ERROR, RefusalCause.PUBLISH_DENIED.of(text).in(account.name()));
             return null;
         }
         Message restricted = PermissionsHeader.LEAF_NODE.addTo(message, permissions, nodes.maxPayload());
         if (restricted != message && !hasSpace(restricted)) {
-            connection.logError("Dropped the request " + Subjects.quote(message.subjectText())
-                    + ": with the permissions of the leaf node it exceeds max_payload");
+            String text = "Dropped the request " + Subjects.quote(message.subjectText())
+                    + ": with the permissions of the leaf node it exceeds max_payload";
+            connection.refused(
+                    Level.ERROR, RefusalCause.MESSAGE_TOO_LARGE.of(text).in(account.name()));
             return null;
         }
         return restricted;
@@ -335,11 +340,8 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     @Override
     public void rejected(AuthResult.Rejected result) {
         Rejection rejection = result.rejection();
-        if (rejection.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
-            connection.logError(result.reason());
-        }
         events.rejected(said, credentials().displayName(), result);
-        connection.fail(rejection.error().text(), rejection.closeReason());
+        connection.fail(rejection.error().text(), rejection.closeReason(), result.refusal());
     }
 
     @Override

@@ -15,9 +15,12 @@ import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -163,9 +166,7 @@ abstract class LeafNode extends PeerSession {
                 return;
             }
         } else if (!peer.isHub() && isRejected(peer, interest.subject())) {
-            reject(
-                    "Permissions Violation for Subscription to " + Subjects.quote(subject),
-                    CloseReason.PROTOCOL_VIOLATION);
+            deny(RefusalCause.SUBSCRIPTION_DENIED, "Subscription", interest.subject(), peer);
             return;
         }
         byte[] queue = interest.queue();
@@ -174,8 +175,10 @@ abstract class LeafNode extends PeerSession {
         }
         int max = maxSubscriptions();
         if (max >= 0 && subscriptionCount() >= max && !established.has(interest)) {
-            connection.logError(ProtocolError.MAX_SUBSCRIPTIONS.text());
-            connection.send(ProtocolError.MAX_SUBSCRIPTIONS.line());
+            String text = ProtocolError.MAX_SUBSCRIPTIONS.text();
+            connection.reject(
+                    text,
+                    RefusalCause.SUBSCRIPTION_LIMIT.of(text).in(peer.account().name()));
         } else {
             established.set(interest);
         }
@@ -198,16 +201,20 @@ abstract class LeafNode extends PeerSession {
     }
 
     private void loopDetected(LeafPeer peer) {
-        reject(
-                "Loop detected for leafnode account="
-                        + Subjects.quote(peer.account().name()) + ". Delaying attempt to reconnect for 30s",
-                CloseReason.DUPLICATE_ROUTE);
+        String error = "Loop detected for leafnode account="
+                + Subjects.quote(peer.account().name()) + ". Delaying attempt to reconnect for 30s";
+        reject(CloseReason.DUPLICATE_ROUTE, RefusalCause.LINK_REJECTED.of(error));
+    }
+
+    private void deny(RefusalCause cause, String operation, byte[] subject, LeafPeer peer) {
+        String error = "Permissions Violation for " + operation + " to " + Subjects.quote(subject);
+        reject(CloseReason.PROTOCOL_VIOLATION, cause.of(error).in(peer.account().name()));
     }
 
     /** Closes the connection for a reason that would also close the next one. */
-    private void reject(String error, CloseReason reason) {
+    private void reject(CloseReason reason, Refusal refusal) {
         postpone(LeafNodes.LONG_PAUSE_NANOS); // must come first: closing schedules the next attempt
-        connection.fail(error, reason);
+        connection.fail(refusal.text(), reason, refusal);
     }
 
     /** Delays the next reconnect by {@code nanos}. */
@@ -246,10 +253,7 @@ abstract class LeafNode extends PeerSession {
         if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
             established.receive(received, connection.loop().router());
         } else if (!peer.isHub() && buffer[offset] != '$') {
-            reject(
-                    "Permissions Violation for Publish to "
-                            + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
-                    CloseReason.PROTOCOL_VIOLATION);
+            deny(RefusalCause.PUBLISH_DENIED, "Publish", Arrays.copyOfRange(buffer, offset, offset + length), peer);
         }
     }
 
@@ -289,7 +293,7 @@ abstract class LeafNode extends PeerSession {
     @Override
     public void onError(byte[] bytes, int offset, int length) {
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
-        connection.logError("Leafnode Error " + text);
+        connection.refused(RefusalCause.LINK_REJECTED, "Leafnode Error " + text);
         LeafLink established = link;
         if (established != null && text.contains(ProtocolError.MAX_PAYLOAD.text())) {
             RemoteLimits limits = established.limits();

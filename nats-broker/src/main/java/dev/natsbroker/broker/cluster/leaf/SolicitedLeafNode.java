@@ -205,8 +205,7 @@ final class SolicitedLeafNode extends LeafNode {
     public void handshakeTimedOut() {
         String problem = "Stale Leaf Node Connection - Closing";
         if (awaitsRepeatedInfo) { // before CONNECT, the hub would log an -ERR as a failed login
-            connection.logError(problem);
-            connection.close(CloseReason.STALE_CONNECTION);
+            connection.closeFor(CloseReason.STALE_CONNECTION, problem);
         } else {
             connection.fail(problem, CloseReason.STALE_CONNECTION);
         }

@@ -35,7 +35,7 @@ record RouteRejection(String text, CloseReason reason, Audience audience) {
     void end(PeerConnection connection) {
         switch (audience) {
             case DEBUG_LOG -> connection.debug(text);
-            case LOG -> connection.logError(text);
+            case LOG -> connection.closeFor(reason, text);
             case LOG_AND_PEER -> connection.fail(text, reason);
         }
         connection.close(reason);

@@ -51,7 +51,7 @@ final class ApiAccount {
         this.core = core;
         this.account = account;
         this.requester = publisher;
-        this.publisher = new GuardedPublisher(publisher, new ApiGuard(core.name(), context.log(), context.clock()));
+        this.publisher = new GuardedPublisher(publisher, new ApiGuard(core.name(), context.log()));
         this.advisories = new AdvisoryPublisher(
                 publisher,
                 outbound,

@@ -11,6 +11,9 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.UnknownFields;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -273,5 +276,11 @@ final class ApiRequest {
         if (isEmpty()) {
             throw JetStreamError.BAD_REQUEST.toException();
         }
+    }
+
+    /** Its refusal; {@code what} follows its subject. */
+    Refusal refusal(RefusalCause cause, String what) {
+        return cause.of("JetStream API request " + Subjects.quote(subject()) + ' ' + what)
+                .in(served().name());
     }
 }

@@ -1,9 +1,13 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.ErrorCauses;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.json.RawJson;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json the whole text; empty for requests that get no answer
  * @param headers a header block, or empty
- * @param isError whether it reports an error
+ * @param error the error that it reports, or null
  * @param isAudited whether it is counted and reported in an advisory
  */
-record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudited) {
+record ApiResponse(byte[] json, byte[] headers, @Nullable ApiError error, boolean isAudited) {
     private static final byte[] NOTHING = {};
 
     /** No response is sent. */
-    static final ApiResponse SILENT = new ApiResponse(NOTHING, NOTHING, false, false);
+    static final ApiResponse SILENT = new ApiResponse(NOTHING, NOTHING, null, false);
 
     /** The prefix of response types. */
     static final String TYPE_PREFIX = "io.nats.jetstream.api.v1.";
@@ -38,29 +42,42 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
         return of(type).member("success", true).build();
     }
 
+    /** Sends it, and counts its error. This is the only way to do so. */
+    void sendFor(ApiRequest request, ApiAccount account, byte[] reply, ServerLog log) {
+        if (error != null) {
+            RefusalCause cause = ErrorCauses.ofRequest(error);
+            log.refused(
+                    cause == RefusalCause.REQUEST_LIMIT ? Level.WARN : Level.DEBUG,
+                    request.refusal(cause, "has failed: " + error));
+        }
+        if (reply.length > 0) {
+            account.publish(reply, headers, json);
+        }
+    }
+
     /** A copy with headers. */
     ApiResponse withHeaders(byte[] block) {
-        return new ApiResponse(json, block, isError, isAudited);
+        return new ApiResponse(json, block, error, isAudited);
     }
 
     /** A copy that is neither counted nor reported in an advisory. */
     ApiResponse unaudited() {
-        return new ApiResponse(json, headers, isError, false);
+        return new ApiResponse(json, headers, error, false);
     }
 
     /** Writes a response, member by member. Not thread-safe. */
     static final class Builder {
         private final JsonObject members = new JsonObject();
-        private boolean isError;
+        private @Nullable ApiError error;
 
         private Builder(String type) {
             members.with("type", type.contains(".") ? type : TYPE_PREFIX + type);
         }
 
         /** The member {@code error}. */
-        Builder error(ApiError error) {
-            isError = true;
-            return member("error", error);
+        Builder error(ApiError reported) {
+            error = reported;
+            return member("error", reported);
         }
 
         /** A member, also if it is null. */
@@ -83,7 +100,7 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
 
         /** The response. */
         ApiResponse build() {
-            return new ApiResponse(GoJson.compact(members), NOTHING, isError, true);
+            return new ApiResponse(GoJson.compact(members), NOTHING, error, true);
         }
     }
 }

@@ -22,6 +22,8 @@ import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -161,7 +163,9 @@ public final class JetStreamApi {
     private void reportDropped() {
         if (dropped > 0) {
             ApiLimitReached advisory = new ApiLimitReached(context.serverName(), dropped);
-            context.log().warn("JetStream API queue limit reached, dropped " + dropped + " requests");
+            String text = "JetStream API queue limit reached, dropped " + dropped + " requests";
+            context.log()
+                    .refused(Level.WARN, RefusalCause.REQUEST_DROPPED.of(text).times(dropped));
             dropped = 0;
             served.values().stream()
                     .filter(ApiAccount::isSystem)
@@ -287,7 +291,11 @@ public final class JetStreamApi {
         if (cause instanceof GoJsonException syntax) {
             return JetStreamError.INVALID_JSON.with(String.valueOf(syntax.getMessage()));
         }
-        context.log().error("JetStream API request " + request.subject() + " failed: " + cause);
+        context.log()
+                .refused(
+                        Level.ERROR,
+                        RefusalCause.INTERNAL_ERROR.of(
+                                "JetStream API request " + request.subject() + " failed: " + cause));
         return JetStreamError.STREAM_GENERAL_ERROR.with(String.valueOf(cause));
     }
 
@@ -296,11 +304,9 @@ public final class JetStreamApi {
             return;
         }
         ApiAccount account = request.served();
-        if (request.reply().length > 0) {
-            request.answers().publish(request.reply(), response.headers(), response.json());
-        }
+        response.sendFor(request, request.answers(), request.reply(), context.log());
         if (response.isAudited()) {
-            account.count(response.isError());
+            account.count(response.error() != null);
             audit(request, response);
         }
     }
@@ -331,8 +337,9 @@ public final class JetStreamApi {
         }
 
         @Override
-        public void refused(Message message) {
+        public boolean refused(Message message) {
             dropped++;
+            return true;
         }
     }
 

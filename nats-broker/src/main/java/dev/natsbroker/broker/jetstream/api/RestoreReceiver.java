@@ -373,6 +373,6 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
         ApiResponse.Builder response = problem == null
                 ? ApiResponse.of(TYPE).inline(info)
                 : ApiResponse.of(TYPE).error(problem);
-        request.served().publish(reply, NOTHING, response.build().json());
+        response.build().sendFor(request, request.served(), reply, context.log());
     }
 }

@@ -73,7 +73,7 @@ public final class Consumer implements StreamListener {
         this.advisories = new ConsumerAdvisories(context);
         this.pendingCount = new PendingCount(context);
         this.extensions = new ConsumerExtensions(context, advisories, pendingCount, schedule);
-        StatusMessages statuses = new StatusMessages(context.host);
+        StatusMessages statuses = new StatusMessages(context);
         this.group = new PriorityGroup(context, advisories, schedule);
         this.requests = new PullRequests(context, statuses, group, pendingCount);
         FlowControl flowControl = new FlowControl(context, statuses, ackScope);

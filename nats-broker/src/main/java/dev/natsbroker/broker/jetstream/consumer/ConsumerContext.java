@@ -16,7 +16,10 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -263,9 +266,17 @@ final class ConsumerContext {
     }
 
     void warn(String text) {
-        stream.services()
-                .log()
-                .warn("JetStream consumer '" + host.account() + " > " + streamName + " > " + name + "' " + text);
+        stream.services().log().warn(logPrefix() + text);
+    }
+
+    /** Counts and logs what the consumer has refused or dropped; {@code text} follows its name. */
+    void refused(Level level, RefusalCause cause, String text) {
+        Refusal refusal = cause.of(logPrefix() + text).in(host.account()).ofConsumer(streamName, name);
+        stream.services().log().refused(level, refusal);
+    }
+
+    private String logPrefix() {
+        return "JetStream consumer '" + host.account() + " > " + streamName + " > " + name + "' ";
     }
 
     boolean matches(String subject) {

@@ -54,7 +54,7 @@ final class ConsumerInbound {
     void receiveNext(Message message) {
         int headers = message.headersLength();
         if (headers > 0 && message.hasReply() && !NextRequest.isApiLevelMet(message)) {
-            statuses.send(message.buffer(), message.replyOffset(), message.replyLength(), "412 Required Api Level");
+            statuses.reject(message.buffer(), message.replyOffset(), message.replyLength(), "412 Required Api Level");
             return;
         }
         requestNext(

@@ -235,7 +235,7 @@ final class Delivery {
      */
     private void skipDenied() {
         budget -= PACKED_PER_SINGLE;
-        denied.add(message, nowNanos);
+        denied.add(message);
         if (context.isAcked()) {
             delivered();
         } else {

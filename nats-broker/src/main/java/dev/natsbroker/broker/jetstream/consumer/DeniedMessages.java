@@ -1,16 +1,16 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.concurrent.TimeUnit;
 
-/** Logs the messages that a consumer skips because its receivers may not see their subjects, at most once a minute. Owned by the lane. */
+/** Counts the messages that a consumer skips because its receivers may not see their subjects. Owned by the lane. */
 final class DeniedMessages {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ConsumerContext context;
-    private long count;
-    private long loggedNanos;
 
     /** The denials since a message was last received. */
     private long run;
@@ -22,15 +22,14 @@ final class DeniedMessages {
         this.context = context;
     }
 
-    void add(StoredMessage message, long nowNanos) {
+    void add(StoredMessage message) {
         run++;
-        if (count++ == 0 || nowNanos - loggedNanos >= PAUSE_NANOS) {
-            loggedNanos = nowNanos;
-            context.warn("skips message " + message.sequence() + " (" + count
-                    + " so far): the permissions of its receiver deny "
-                    + Subjects.quote(DeadLetter.subjectOf(message))
-                    + ". Allow the subject, or exclude it by the consumer's filter");
-        }
+        context.refused(
+                Level.WARN,
+                RefusalCause.DELIVERY_DENIED,
+                "skips message " + message.sequence() + ": the permissions of its receiver deny "
+                        + Subjects.quote(DeadLetter.subjectOf(message))
+                        + ". Allow the subject, or exclude it by the consumer's filter");
     }
 
     /** A message was received. */

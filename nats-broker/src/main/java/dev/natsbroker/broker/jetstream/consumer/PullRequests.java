@@ -101,7 +101,7 @@ final class PullRequests {
             }
         }
         if (!rejection.isEmpty()) {
-            statuses.send(buffer, replyOffset, replyLength, rejection);
+            statuses.reject(buffer, replyOffset, replyLength, rejection);
         }
         return false;
     }

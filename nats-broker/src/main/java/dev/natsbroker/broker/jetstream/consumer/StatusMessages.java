@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the header-only status messages that a consumer sends to its clients. Owned by the lane. */
@@ -14,11 +16,13 @@ final class StatusMessages {
     private static final byte[] LAST_STREAM = AsciiBuffer.of("Nats-Last-Stream: ");
     private static final byte[] STALLED = AsciiBuffer.of("Nats-Consumer-Stalled: ");
 
+    private final ConsumerContext context;
     private final StreamHost host;
     private final AsciiBuffer headers = new AsciiBuffer();
 
-    StatusMessages(StreamHost host) {
-        this.host = host;
+    StatusMessages(ConsumerContext context) {
+        this.context = context;
+        this.host = context.host;
     }
 
     /** Sends only a status line, e.g. {@code 404 No Messages}. */
@@ -27,8 +31,11 @@ final class StatusMessages {
         publish(subject, 0, subject.length, null);
     }
 
-    /** Sends a status line to a subject given as a slice of an array. */
-    void send(byte[] subject, int offset, int length, String line) {
+    /** Responds to a pull request that is not accepted. It is counted, unless it only finds no message or is no longer the pinned client's. */
+    void reject(byte[] subject, int offset, int length, String line) {
+        if (!line.startsWith("404") && !line.startsWith("408") && !line.startsWith("423")) {
+            context.refused(Level.DEBUG, RefusalCause.REQUEST_INVALID, "refuses a pull request: " + line);
+        }
         begin(line).put(LINE_END);
         publish(subject, offset, length, null);
     }

@@ -77,7 +77,7 @@ final class AccountOnLane implements StreamHost {
         this.heap = heap;
         this.storageWatch = storageWatch;
         this.requester = lane.publishers().of(account);
-        this.publisher = new GuardedPublisher(requester, new ApiGuard(account.name(), setup.log(), setup.clock()));
+        this.publisher = new GuardedPublisher(requester, new ApiGuard(account.name(), setup.log()));
     }
 
     @Override

@@ -81,6 +81,7 @@ public record LaneFactory(
     public LaneIntake intake(Lane lane) {
         return new LaneIntake(
                 lane,
+                log,
                 options.maxBufferedMessages(),
                 bufferedBytesMax(),
                 (receiver, failure) -> report(receiver.getClass().getSimpleName() + " on " + lane, failure),

@@ -16,6 +16,8 @@ import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.SuccessorMarks;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -77,10 +79,8 @@ final class PublishReceiver implements LaneReceiver {
             }
 
             @Override
-            public void refused(Message message) {
-                if (!handover.isLeftToSuccessor(marks)) {
-                    PublishReceiver.this.refused(message);
-                }
+            public boolean refused(Message message) {
+                return handover.isLeftToSuccessor(marks) || PublishReceiver.this.refused(message);
             }
         };
     }
@@ -96,6 +96,8 @@ final class PublishReceiver implements LaneReceiver {
             dispatch();
         } else if (context.host().isReplicated()) {
             commit.tooLate(message.buffer(), message.replyOffset(), message.replyLength());
+        } else {
+            context.refused(Level.DEBUG, RefusalCause.STREAM_UNAVAILABLE, "has stopped, and drops a message");
         }
     }
 
@@ -127,8 +129,9 @@ final class PublishReceiver implements LaneReceiver {
     }
 
     @Override
-    public void refused(Message message) {
+    public boolean refused(Message message) {
         commit.tooMany(message.buffer(), message.replyOffset(), message.replyLength());
+        return true;
     }
 
     @Override

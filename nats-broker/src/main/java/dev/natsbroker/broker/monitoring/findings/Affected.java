@@ -40,6 +40,10 @@ public record Affected(
         return new Affected(label, account, server, stream, consumer, client, name);
     }
 
+    Affected via(long connectionId) {
+        return new Affected(label, account, server, stream, consumer, connectionId, part);
+    }
+
     Affected called(String newLabel) {
         return new Affected(newLabel, account, server, stream, consumer, client, part);
     }

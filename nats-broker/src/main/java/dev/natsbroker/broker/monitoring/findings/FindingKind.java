@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum FindingKind {
     SERVER_NOT_READY("servers"),
     SERVER_OUT_OF_MEMORY("servers"),
+    INTERNAL_ERROR("servers"),
     SERVER_TOO_OLD("servers"),
     SERVER_MISSING("servers"),
     GATEWAY_MISSING("servers"),
@@ -31,6 +32,7 @@ public enum FindingKind {
     REPLICA_OFFLINE("streams"),
     REPLICA_LAGGING("streams"),
     MOVE_STALLED("streams"),
+    MESSAGES_REFUSED("streams"),
     SOURCE_FAILING("streams"),
     SOURCE_LAGGING("streams"),
     CONSUMER_FAILING("consumers"),
@@ -44,7 +46,13 @@ public enum FindingKind {
     CLIENT_SLOW("connections"),
     CLIENT_DROPPED("connections"),
     PAYLOAD_TOO_LARGE("connections"),
+    PERMISSION_DENIED("connections"),
+    REQUESTS_REFUSED("connections"),
+    CONNECTIONS_REFUSED("connections"),
+    HANDSHAKES_FAILING("connections"),
     LOGINS_FAILING("connections"),
+    AUTH_CALLOUT_FAILING("connections"),
+    ACCOUNT_UNAVAILABLE("connections"),
     LEAF_NODE_LOST("connections"),
     NOT_CHECKED("servers");
 

@@ -37,6 +37,7 @@ public final class Findings {
                 inspection.run("links to other servers", new LinkChecks(inspection, servers)::run);
             }
         }
+        inspection.run("refusals", new RefusalChecks(inspection)::run); // last: it leaves out what is found already
         return inspection.result();
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.refusals.RecentRefusals;
 import dev.natsbroker.broker.runtime.Moment;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,13 +10,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the checks: whom it is for, and what it has found. Used by one thread. */
 final class Inspection {
-    /** For how long an event, such as a disconnect, is a finding. */
-    private static final Duration RECENT = Duration.ofMinutes(15);
-
     private final BrokerView view;
     private final String account;
     private final Moment now;
@@ -54,7 +53,7 @@ final class Inspection {
     }
 
     boolean isRecent(@Nullable Instant event) {
-        return event != null && Duration.between(event, now.date()).compareTo(RECENT) < 0;
+        return event != null && Duration.between(event, now.date()).compareTo(RecentRefusals.PERIOD) < 0;
     }
 
     /** Keeps the first finding about the same thing, and none that the account may not see. */
@@ -77,6 +76,10 @@ final class Inspection {
                     .remedy("Ask the operator, who sees the cause in the findings of the system.")
                     .since(finding.since()));
         }
+    }
+
+    boolean hasFound(Predicate<Finding> wanted) {
+        return found.values().stream().anyMatch(wanted);
     }
 
     /** Runs a check; if it fails, that is a finding, and the other checks still run. */

@@ -10,6 +10,8 @@ import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.TlsPort;
 import dev.natsbroker.broker.monitoring.Traffic;
+import dev.natsbroker.broker.monitoring.refusals.Refusals;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
@@ -36,6 +38,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         MeterGroup meters = new MeterGroup(registry);
         bindClients(meters, view.clients());
+        bindRefusals(meters, view.refusals());
         bindCertificates(meters);
         new ThrottleMeters(registry).bind(view);
         FindingMeters findings = new FindingMeters(view, registry);
@@ -85,6 +88,16 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
                 "Headers and payload received from clients (in) and delivered to them (out)",
                 () -> Traffic.of(view).inBytes(),
                 () -> Traffic.of(view).outBytes());
+    }
+
+    private static void bindRefusals(MeterGroup meters, Refusals refusals) {
+        for (RefusalCause cause : RefusalCause.values()) {
+            meters.tagged("cause", cause.label())
+                    .counter(
+                            "refusals",
+                            "What the server has refused, dropped or failed to do",
+                            () -> refusals.total(cause));
+        }
     }
 
     /** A port without a certificate file has the value NaN, since a reload may add one. */

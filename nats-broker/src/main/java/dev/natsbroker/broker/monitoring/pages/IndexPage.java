@@ -27,6 +27,7 @@ public final class IndexPage {
             new Link("/raftz", "Raft Groups"),
             new Link("/healthz", "Health Probe"),
             new Link("/findingsz", "Findings"),
+            new Link("/refusalz", "Refusals"),
             new Link("/debug/vars", "Expvar"));
 
     private static final String STATUS = """

@@ -59,6 +59,7 @@ public final class MonitoringPages implements Pages {
         byPath.put("/raftz", (query, counted) -> new Raftz(view).read(query));
         addCounted("/healthz", new HealthCheck(view, log)::check);
         byPath.put("/findingsz", (query, counted) -> findings.read(query));
+        byPath.put("/refusalz", (query, counted) -> new Refusalz(view).read(query));
         addInternals(view);
     }
 

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
 import java.util.Map;
@@ -159,8 +161,8 @@ public final class AccountSessions {
 
     void report(MqttLoop loop, String action, Throwable failure) {
         loop.count(MqttCounters.Event.STORE_FAILURE);
-        loop.log()
-                .warn("MQTT: unable to " + action + " in account " + Subjects.quote(account.name()) + ": "
-                        + failure.getMessage());
+        String text = "MQTT: unable to " + action + " in account " + Subjects.quote(account.name()) + ": "
+                + failure.getMessage();
+        loop.log().refused(Level.WARN, RefusalCause.MQTT_STORE_FAILED.of(text).in(account.name()));
     }
 }

@@ -6,7 +6,10 @@ import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -122,6 +125,12 @@ final class GroupMember implements OutboxEntry.EntrySource {
         } else {
             stores.messages.acknowledge(denied.ackSubject());
             stores.loop.count(MqttCounters.Event.DROPPED);
+            String text = "MQTT: dropped a message on "
+                    + Subjects.quote(denied.message().subject())
+                    + ", which no member of a shared subscription may receive";
+            stores.loop
+                    .log()
+                    .refused(Level.WARN, RefusalCause.DELIVERY_DENIED.of(text).in(stores.account));
         }
     }
 

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -208,10 +210,9 @@ public final class SessionLifecycle {
     private CompletableFuture<Void> delete() {
         SessionState state = lease.state;
         if (lease.isIncomplete()) {
-            loop.log()
-                    .warn(
-                            "MQTT: the session of " + Subjects.quote(state.id)
-                                    + " ends, because its subscriptions were removed from $MQTT_sess; give that stream no limits");
+            String text = "MQTT: the session of " + Subjects.quote(state.id)
+                    + " ends, because its subscriptions were removed from $MQTT_sess; give that stream no limits";
+            loop.log().refused(Level.WARN, RefusalCause.MQTT_LIMIT.of(text).in(lease.stores.account));
         }
         return (state.consumer == null ? Stages.done() : stores.messages.deleteConsumer(state.consumer.name()))
                 .thenCompose(deleted ->

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +21,11 @@ record WillPublisher(SessionLease lease) {
         AccountStores stores = lease.stores;
         Will will = Objects.requireNonNull(state.will);
         if (state.user != null && lease.sessions.isRemoved(state.user)) {
+            String text = "MQTT: the will of " + Subjects.quote(state.id) + " is not published, because user "
+                    + Subjects.quote(state.user.name()) + " was removed";
             stores.loop
                     .log()
-                    .warn("MQTT: the will of " + Subjects.quote(state.id) + " is not published, because user "
-                            + Subjects.quote(state.user.name()) + " was removed");
+                    .refused(Level.WARN, RefusalCause.PUBLISH_DENIED.of(text).in(stores.account));
             state.will = null;
             return Stages.done();
         }

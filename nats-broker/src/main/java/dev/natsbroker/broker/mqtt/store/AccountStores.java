@@ -6,6 +6,7 @@ import java.util.List;
 /** The MQTT state of one account, as one event loop reaches it. Owned by that loop. */
 public final class AccountStores {
 
+    public final String account;
     public final MqttLoop loop;
     public final InternalClient client;
     public final StoreClient jetStream;
@@ -16,6 +17,7 @@ public final class AccountStores {
 
     /** Subscribes to the responses of JetStream. Called on the loop. */
     public AccountStores(MqttLoop loop, Account account, StoreDomain domain, MqttStreams.RetainedUpgrade upgrade) {
+        this.account = account.name();
         this.loop = loop;
         this.client = new InternalClient(loop, account);
         this.jetStream = new StoreClient(loop, client, domain, this::checkStreams);

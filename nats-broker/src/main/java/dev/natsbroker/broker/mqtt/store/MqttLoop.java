@@ -9,7 +9,9 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PerThreadSlots;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +124,7 @@ public final class MqttLoop {
         try {
             task.run();
         } catch (RuntimeException | OutOfMemoryError e) {
-            log().error("MQTT task failed: " + e);
+            log().refused(Level.ERROR, RefusalCause.INTERNAL_ERROR.of("MQTT task failed: " + e));
         }
         context.batch().flushIfWide();
     }

@@ -6,8 +6,10 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.replication.PeerNetwork;
-import dev.natsbroker.broker.replication.RateLimitedWarning;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -19,10 +21,10 @@ final class Inbox implements MessageSink {
 
     private final Map<String, PeerNetwork.Receiver> receivers = new ConcurrentHashMap<>();
     private final Reassembly reassembly = new Reassembly(INCOMPLETE_BYTES_MAX);
-    private final RateLimitedWarning dropped;
+    private final ServerLog log;
 
-    Inbox(RateLimitedWarning dropped) {
-        this.dropped = dropped;
+    Inbox(ServerLog log) {
+        this.log = log;
     }
 
     Runnable listen(String topic, PeerNetwork.Receiver receiver) {
@@ -46,9 +48,10 @@ final class Inbox implements MessageSink {
         try {
             pass(ByteBuffer.wrap(message.buffer(), message.bodyOffset(), message.bodyLength()), receiver);
         } catch (RuntimeException e) { // includes failures of the receiver, which must not close the route
-            dropped.warn("JetStream cluster dropped a message of another server for '" + topic + "': "
+            String text = "JetStream cluster dropped a message of another server for '" + topic + "': "
                     + Objects.requireNonNullElse(e.getMessage(), e.toString())
-                    + ". Check that all servers run the same version");
+                    + ". Check that all servers run the same version";
+            log.refused(Level.WARN, RefusalCause.REPLICATION_DROPPED.of(text));
         }
         return true;
     }

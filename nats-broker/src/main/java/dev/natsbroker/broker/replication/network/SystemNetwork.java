@@ -9,7 +9,6 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.replication.PeerNetwork;
-import dev.natsbroker.broker.replication.RateLimitedWarning;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class SystemNetwork implements PeerNetwork, AutoCloseable {
             RandomGenerator random,
             ServerLog log) {
         this.prefix = "$NRG.JVM." + hash(domain == null ? "" : domain) + ".";
-        this.inbox = new Inbox(new RateLimitedWarning(log::warn));
+        this.inbox = new Inbox(log);
         MessageSource withoutEcho = new MessageSource(ConnectionKind.SYSTEM, inbox);
         this.sender =
                 new Outbox.Sender(serverName, system, withoutEcho, loops.get(0), new AtomicLong(random.nextLong()));

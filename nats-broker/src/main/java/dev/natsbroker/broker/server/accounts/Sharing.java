@@ -158,8 +158,8 @@ final class Sharing {
             Account exporter = accounts.require(imported.account());
             SubjectPairing subjects = SubjectPairing.of(imported.subject(), imported.localSubject());
             if (imported.kind() == SharedKind.STREAM) {
-                streams.add(
-                        new StreamImport(exporter, subjects, accounts.require(account.name()), imported.allowTrace()));
+                streams.add(new StreamImport(
+                        exporter, subjects, accounts.require(account.name()), imported.allowTrace(), log));
             } else if (exporter != account || !imported.subject().equals(imported.localSubject())) {
                 services.add(service(account, exporter, imported, exports.get(i), subjects.reversed()));
                 captured.add(new ImportedService(exporter, subjects));
@@ -192,7 +192,7 @@ final class Sharing {
                         export.allowTrace()),
                 new RequestInfo(serverName, clusterName, imported.share()),
                 latencyOf(exporter, export.latency()),
-                new ApiGuard(exporter.name(), log, clock));
+                new ApiGuard(exporter.name(), log));
         return new Subscription(service, subjects.fromPattern(), null, SID);
     }
 

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -47,8 +48,10 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
     }
 
     @Override
-    public CompletionStage<byte[]> ask(String account, String subject, byte[] headers, byte[] request) {
-        return send(account, subject, headers, request, new Question(null, answer -> true));
+    public CompletionStage<Optional<byte[]>> ask(String account, String subject, byte[] headers, byte[] request) {
+        Question question = new Question(null, answer -> true);
+        return send(account, subject, headers, request, question)
+                .thenApply(answer -> question.isReceived ? Optional.of(answer) : Optional.empty());
     }
 
     @Override
@@ -75,6 +78,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         final Predicate<byte[]> isUseful;
         Timers.@Nullable Timer timer;
         int answersToCome = Integer.MAX_VALUE;
+        boolean isReceived;
 
         /** @param timeout null for that of the requester */
         Question(@Nullable Duration timeout, Predicate<byte[]> isUseful) {
@@ -124,6 +128,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
             question.timer = control.lane().timers().after(nanos, () -> answer(inbox, NO_ANSWER));
             open.put(inbox, question);
             int receivers = branch.publisher().publish(outbound);
+            question.isReceived = receivers > 0;
             if (receivers == 0) {
                 answer(inbox, NO_ANSWER);
             } else if (areAllHere(account.interest().match(target, 0, target.length))) {

@@ -21,4 +21,9 @@ public record Environment(
         ServerLog log,
         Disk disk,
         Machine machine,
-        Interceptors interceptors) {}
+        Interceptors interceptors) {
+
+    public Environment withLog(ServerLog other) {
+        return new Environment(clock, random, other, disk, machine, interceptors);
+    }
+}

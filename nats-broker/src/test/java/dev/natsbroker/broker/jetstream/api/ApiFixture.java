@@ -25,6 +25,8 @@ import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -247,7 +249,8 @@ final class ApiFixture implements AutoCloseable {
 
         TestLane(String name, int index) {
             lane = Lane.start(name, clock, failure -> failures.add(failure.toString()));
-            intake = new LaneIntake(lane, 100_000, 128L << 20, (receiver, failure) -> failures.add(failure.toString()));
+            intake = new LaneIntake(
+                    lane, new Slf4jLog(), 100_000, 128L << 20, (receiver, failure) -> failures.add(failure.toString()));
             router = new Router(new DeliveryBatch(index, () -> {}), new Random(index));
             shared = new StreamServices(
                     lane,

@@ -57,7 +57,7 @@ class ApiQueueTest {
         Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(1));
         ApiContext context = new ApiContext(
                 lane,
-                new LaneIntake(lane, 1, 1, (receiver, failure) -> {}),
+                new LaneIntake(lane, new Slf4jLog(), 1, 1, (receiver, failure) -> {}),
                 lane,
                 clock,
                 () -> "id",

@@ -18,6 +18,8 @@ import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +80,7 @@ public final class LaneFixture implements AutoCloseable {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final Lane lane = Lane.start("test-lane", clock, failures::add);
     private final LaneIntake intake =
-            new LaneIntake(lane, 100_000, 128L << 20, (receiver, failure) -> failures.add(failure));
+            new LaneIntake(lane, new Slf4jLog(), 100_000, 128L << 20, (receiver, failure) -> failures.add(failure));
     private final Router laneRouter = new Router(new DeliveryBatch(0, () -> {}), new Random(1));
     private final Router clientRouter = new Router(new DeliveryBatch(1, () -> {}), new Random(2));
     private final StreamServices streamLane = new StreamServices(

@@ -125,8 +125,8 @@ public final class StreamQuantum {
         }
 
         @Override
-        public void refused(Message message) {
-            receiver.refused(message);
+        public boolean refused(Message message) {
+            return receiver.refused(message);
         }
 
         @Override

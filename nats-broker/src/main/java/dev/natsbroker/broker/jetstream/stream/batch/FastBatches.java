@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
-import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -200,10 +199,7 @@ final class FastBatches {
             return;
         }
         if (!duplicate) {
-            send(
-                    "{\"type\":\"err\",\"seq\":" + Long.toUnsignedString(reply.number()) + ",\"error\":"
-                            + GoJson.compactText(rejection) + '}',
-                    incoming);
+            commit.refusedInBatch(rejection, reply.number(), incoming);
             if (batch.gapOk && !commits) {
                 return;
             }

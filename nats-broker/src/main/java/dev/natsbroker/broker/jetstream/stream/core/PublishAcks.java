@@ -1,10 +1,13 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.ErrorCauses;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +25,16 @@ final class PublishAcks {
     private static final byte[] NO_RESPONDERS = ascii("NATS/1.0 503\r\n\r\n");
     private static final byte[] TOO_MANY = ascii("NATS/1.0 429 Too Many Requests\r\n\r\n");
 
+    private final StreamContext context;
     private final StreamHost host;
     private final byte[] start;
     private final String errorEnd;
     private final AckRuns runs = new AckRuns();
 
-    PublishAcks(StreamHost host, String stream) {
-        this.host = host;
-        String name = GoJson.compactText(stream);
+    PublishAcks(StreamContext context) {
+        this.context = context;
+        this.host = context.host();
+        String name = GoJson.compactText(context.config().name());
         errorEnd = ",\"stream\":" + name + ",\"seq\":0}";
         String domain = host.domain();
         start = ascii("{\"stream\":" + name + (domain == null ? "" : ",\"domain\":" + GoJson.compactText(domain))
@@ -67,19 +72,43 @@ final class PublishAcks {
         send(sequence, furtherFields == null ? END : ascii(furtherFields + "}"), reply, offset, length);
     }
 
-    /** Responds with {@code error} instead of a sequence. */
+    /** Counts a rejection, and responds with {@code error} instead of a sequence (reply length 0: the publisher expects no response). */
     void refused(ApiError error, byte[] reply, int offset, int length) {
-        send(NOTHING, text(error), reply, offset, length);
+        reject(error, NOTHING, text(error), reply, offset, length);
     }
 
     /** Rejects a message that arrived while the backlog was full. */
     void tooMany(byte[] reply, int offset, int length) {
-        send(TOO_MANY, text(JetStreamError.STREAM_TOO_MANY_REQUESTS.toError()), reply, offset, length);
+        ApiError error = JetStreamError.STREAM_TOO_MANY_REQUESTS.toError();
+        reject(error, TOO_MANY, text(error), reply, offset, length);
     }
 
     /** Sends the no-responders status, as if there were no stream; clients retry after it. */
     void noResponders(byte[] reply, int offset, int length) {
-        send(NO_RESPONDERS, NOTHING, reply, offset, length);
+        reject(JetStreamError.CLUSTER_NOT_AVAILABLE.toError(), NO_RESPONDERS, NOTHING, reply, offset, length);
+    }
+
+    /** Rejects a message of a fast batch, whose protocol has another form for errors. */
+    void refusedInBatch(ApiError error, long number, byte[] reply) {
+        String text = "{\"type\":\"err\",\"seq\":" + Long.toUnsignedString(number) + ",\"error\":"
+                + GoJson.compactText(error) + '}';
+        reject(error, NOTHING, ascii(text), reply, 0, reply.length);
+    }
+
+    private void reject(ApiError error, byte[] headers, byte[] payload, byte[] reply, int offset, int length) {
+        RefusalCause cause = ErrorCauses.ofPublish(error);
+        context.refused(levelOf(cause), cause, "refuses a message: " + error);
+        if (length > 0) {
+            send(headers, payload, reply, offset, length);
+        }
+    }
+
+    /** A lack of storage and a failed store are logged where their details are known. */
+    private static Level levelOf(RefusalCause cause) {
+        return switch (cause) {
+            case STREAM_FULL, STREAM_BUSY, MESSAGE_INVALID -> Level.WARN;
+            default -> Level.DEBUG;
+        };
     }
 
     private byte[] text(ApiError error) {

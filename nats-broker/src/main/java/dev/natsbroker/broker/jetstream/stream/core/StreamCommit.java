@@ -56,7 +56,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         this.usage = usage;
         this.listeners = listeners;
         this.queue = context.services().commits();
-        this.acks = new PublishAcks(context.host(), context.config().name());
+        this.acks = new PublishAcks(context);
         this.memory = context.config().storage() == StorageType.MEMORY
                 && !context.host().isReplicated();
         this.async = context.config().persistMode() == PersistMode.ASYNC;
@@ -145,11 +145,11 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
      * reason, and the pending changes may themselves be waiting for space.
      */
     public void refused(ApiError error, byte[] reply, int offset, int length) {
-        if (length == 0 || context.config().noAck()) {
-            return;
-        }
-        if (isSettled() && queue.hasReached(removed) || error.is(JetStreamError.INSUFFICIENT_RESOURCES)) {
-            acks.refused(error, reply, offset, length);
+        boolean isAnswered = length > 0 && !context.config().noAck();
+        if (!isAnswered
+                || isSettled() && queue.hasReached(removed)
+                || error.is(JetStreamError.INSUFFICIENT_RESOURCES)) {
+            refusedAtOnce(error, reply, offset, length);
         } else {
             byte[] copy = Arrays.copyOfRange(reply, offset, offset + length);
             whenDurable(
@@ -165,28 +165,32 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     /** Rejects a message for a reason that does not depend on the stream's state. */
     public void refusedAtOnce(ApiError error, byte[] reply, int offset, int length) {
-        if (length > 0 && !context.config().noAck()) {
-            acks.refused(error, reply, offset, length);
+        acks.refused(error, reply, offset, context.config().noAck() ? 0 : length);
+    }
+
+    /** Rejects the message with this number in a fast batch, once all that was stored so far is durable. */
+    public void refusedInBatch(ApiError error, long number, IncomingMessage message) {
+        int start = message.replyOffset();
+        byte[] reply = Arrays.copyOfRange(message.reply(), start, start + message.replyLength());
+        if (isSettled()) {
+            acks.refusedInBatch(error, number, reply);
+        } else {
+            answerWhenDurable(() -> acks.refusedInBatch(error, number, reply), reply);
         }
     }
 
     /** Rejects a message that arrived while the lane's queue was full. */
     public void tooMany(byte[] reply, int offset, int length) {
-        if (length > 0) {
-            acks.tooMany(reply, offset, length);
-        }
+        acks.tooMany(reply, offset, length);
     }
 
     /** Handles a message that was queued for the lane while the stream stopped. If this leader was deposed, the next one may have received it too. */
     public void tooLate(byte[] reply, int offset, int length) {
-        if (length == 0 || context.config().noAck()) {
-            return;
-        }
         ApiError deposed = queue.failure();
         if (deposed == null) {
-            acks.noResponders(reply, offset, length);
+            acks.noResponders(reply, offset, context.config().noAck() ? 0 : length);
         } else {
-            acks.refused(deposed, reply, offset, length);
+            refusedAtOnce(deposed, reply, offset, length);
         }
     }
 
@@ -279,7 +283,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private void failed(ApiError why, long sequence, boolean isOrdered, byte[] reply, int offset, int length) {
         if (length > 0 && inDoubt != null) {
             inDoubt.add(new InDoubt(sequence, isOrdered, Arrays.copyOfRange(reply, offset, offset + length), why));
-        } else if (length > 0) {
+        } else {
             acks.refused(why, reply, offset, length);
         }
     }

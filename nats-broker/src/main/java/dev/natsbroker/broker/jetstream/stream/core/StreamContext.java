@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 
 /**
  * The state that all parts of a stream share: its configuration, store, lane, account and phase. Owned by the lane; any thread may read the
@@ -71,5 +73,12 @@ public final class StreamContext {
     /** Whether the stream has stopped. */
     public boolean isClosed() {
         return phase == Phase.CLOSED;
+    }
+
+    /** Counts and logs what the stream has refused; {@code what} follows its name. */
+    public void refused(Level level, RefusalCause cause, String what) {
+        String name = config().name();
+        String text = "JetStream: stream '" + host().account() + " > " + name + "' " + what;
+        services().log().refused(level, cause.of(text).in(host().account()).ofStream(name));
     }
 }

@@ -7,7 +7,10 @@ import dev.natsbroker.broker.jetstream.stream.message.TimeText;
 import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Writes responses to direct gets: the stored headers, the stream's headers and the payload. Nothing is allocated. Owned by the lane. */
 final class DirectReply {
@@ -20,14 +23,18 @@ final class DirectReply {
     private static final byte[] LAST = ascii("\r\nNats-Last-Sequence: ");
     private static final byte[] UP_TO = ascii("\r\nNats-UpTo-Sequence: ");
     private static final byte[] END_OF_BATCH = ascii("NATS/1.0 204 EOB");
+    private static final byte[] NOT_FOUND = ascii("NATS/1.0 404");
+    private static final byte[] UNAVAILABLE = ascii("NATS/1.0 503");
     private static final byte[] END = ascii("\r\n\r\n");
     private static final byte[] NOTHING = {};
 
+    private final StreamContext context;
     private final StreamHost host;
     private final byte[] stream;
     private final TimeText time = new TimeText();
 
     DirectReply(StreamContext context) {
+        this.context = context;
         this.host = context.host();
         this.stream = ascii("Nats-Stream: " + context.config().name() + "\r\nNats-Subject: ");
     }
@@ -102,11 +109,21 @@ final class DirectReply {
         host.publisher().publish(outbound);
     }
 
-    /** Sends a status without a message, e.g. {@code 404 Message Not Found}. */
+    /** Sends a status without a message. It is counted as a refusal, unless it is {@code 404}, which answers the question. */
     void status(byte[] status, byte[] reply, int offset, int length) {
+        if (!hasCode(status, NOT_FOUND)) {
+            RefusalCause cause =
+                    hasCode(status, UNAVAILABLE) ? RefusalCause.REQUEST_UNAVAILABLE : RefusalCause.REQUEST_INVALID;
+            context.refused(
+                    Level.DEBUG, cause, "refuses a direct get: " + text(status).strip());
+        }
         OutboundMessage outbound = host.outbound();
         outbound.to(reply, offset, length).body(status, NOTHING);
         host.publisher().publish(outbound);
+    }
+
+    private static boolean hasCode(byte[] status, byte[] start) {
+        return Arrays.equals(status, 0, start.length, start, 0, start.length);
     }
 
     /** The header block of a status. */

@@ -10,6 +10,8 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
 import dev.natsbroker.broker.message.HeaderGuard;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,7 +19,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,6 @@ final class ScheduledPublish {
             .andPrefixes(PublishHeader.SCHEDULE.headerName(), "Nats-Expected-");
     private static final DateTimeFormatter LOCAL_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
     private static final byte[] NOTHING = {};
-    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final StreamContext context;
     private final Function<IncomingMessage, @Nullable ApiError> publisher;
@@ -40,12 +40,10 @@ final class ScheduledPublish {
     private final HeaderBlock block = new HeaderBlock();
     private final IncomingMessage incoming = new IncomingMessage();
     private final TimeText utc = new TimeText();
-    private long quietUntilNanos;
 
     ScheduledPublish(StreamContext context, Function<IncomingMessage, @Nullable ApiError> publisher) {
         this.context = context;
         this.publisher = publisher;
-        this.quietUntilNanos = context.services().clock().nanoTime();
     }
 
     /** Publishes; returns false if the stored message is no longer a schedule. The stream's checks may still reject the published message. */
@@ -79,16 +77,11 @@ final class ScheduledPublish {
 
     /** Nobody waits for an answer, and the schedule is retried for as long as it exists. */
     private void report(ScheduleTable.Entry entry, ApiError rejection) {
-        long now = context.services().clock().nanoTime();
-        if (now - quietUntilNanos >= 0) {
-            quietUntilNanos = now + WARNING_PAUSE_NANOS;
-            context.services()
-                    .log()
-                    .warn("JetStream: stream '" + context.host().account() + " > "
-                            + context.config().name()
-                            + "' rejects the message of the schedule " + Subjects.quote(bytes(entry.subject()))
-                            + ", and will try again: " + Subjects.quote(rejection.description()));
-        }
+        context.refused(
+                Level.WARN,
+                RefusalCause.SCHEDULE_FAILED,
+                "rejects the message of the schedule " + Subjects.quote(bytes(entry.subject()))
+                        + ", and will try again: " + Subjects.quote(rejection.description()));
     }
 
     /** The last message of the source subject, or the schedule itself. */

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class LogSchedulerTest {
     private final Lane lane = Lane.start("test-lane", new ManualClock(Instant.EPOCH), failures::add);
 
     private final LaneIntake intake =
-            new LaneIntake(lane, 1 << 20, 1 << 30, (receiver, failure) -> failures.add(failure));
+            new LaneIntake(lane, new Slf4jLog(), 1 << 20, 1 << 30, (receiver, failure) -> failures.add(failure));
     private final DeliveryBatch batch = new DeliveryBatch(1, () -> {});
     private final Window window = new Window();
     private final LogScheduler shares = new LogScheduler(lane, window, new BacklogSpace(SPACE_BYTES));
@@ -96,8 +97,9 @@ class LogSchedulerTest {
         }
 
         @Override
-        public void refused(Message message) {
+        public boolean refused(Message message) {
             refused++;
+            return true;
         }
 
         /** Returns whether the publisher has to pause. */

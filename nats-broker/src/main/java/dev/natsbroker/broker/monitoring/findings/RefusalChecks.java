@@ -1,0 +1,155 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.monitoring.refusals.RecentRefusals;
+import dev.natsbroker.broker.refusal.Refusal;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Makes findings of what the server has refused lately: one for each cause, account, stream and consumer. */
+record RefusalChecks(Inspection inspection) {
+    /** Fewer may be a typing error or a port scan. */
+    private static final int REPEATED = 10;
+
+    private static final int PARTIES_SHOWN = 3;
+
+    /** For how long after its last refusal an outage is a problem, and not only a warning. */
+    private static final Duration ONGOING = Duration.ofMinutes(1);
+
+    private static final Set<FindingKind> OF_STORAGE = EnumSet.of(
+            FindingKind.DISK_SPACE,
+            FindingKind.SERVER_STORAGE,
+            FindingKind.ACCOUNT_STORAGE,
+            FindingKind.STORE_FAILED,
+            FindingKind.STREAM_FAILED,
+            FindingKind.JETSTREAM_IMPAIRED);
+
+    private record Rule(FindingKind kind, int countMin, boolean isOutage) {
+        static Rule once(FindingKind kind) {
+            return new Rule(kind, 1, false);
+        }
+
+        static Rule repeated(FindingKind kind) {
+            return new Rule(kind, REPEATED, false);
+        }
+
+        static Rule outage(FindingKind kind) {
+            return new Rule(kind, 1, true);
+        }
+    }
+
+    /** Null for what is part of normal operation, or is the subject of another check. */
+    private static @Nullable Rule ruleOf(RefusalCause cause) {
+        return switch (cause) {
+            case CONNECTION_LIMIT, HANDSHAKE_RATE -> Rule.once(FindingKind.CONNECTIONS_REFUSED);
+            case PROTOCOL_VIOLATION, LINK_REJECTED -> Rule.repeated(FindingKind.CONNECTIONS_REFUSED);
+            case HANDSHAKE_FAILED -> Rule.repeated(FindingKind.HANDSHAKES_FAILING);
+            case LOGIN_REJECTED, LOGIN_TIMEOUT, LOGIN_UNDECIDED -> Rule.repeated(FindingKind.LOGINS_FAILING);
+            case ACCOUNT_EXPIRED, ACCOUNT_NOT_LOADED -> Rule.once(FindingKind.ACCOUNT_UNAVAILABLE);
+            case AUTH_CALLOUT_ABSENT -> Rule.outage(FindingKind.AUTH_CALLOUT_FAILING);
+            case AUTH_CALLOUT_FAILED -> Rule.repeated(FindingKind.AUTH_CALLOUT_FAILING);
+            case SLOW_CONSUMER -> Rule.once(FindingKind.CLIENT_DROPPED);
+            case PUBLISH_DENIED, SUBSCRIPTION_DENIED, DELIVERY_DENIED, INDIRECT_PUBLISH_DENIED ->
+                Rule.once(FindingKind.PERMISSION_DENIED);
+            case MESSAGE_TOO_LARGE, TOO_LARGE_FOR_LINK, MQTT_MESSAGE_UNFIT -> Rule.once(FindingKind.PAYLOAD_TOO_LARGE);
+            case STREAM_FULL, STORAGE_LIMIT, STREAM_BUSY, STORE_FAILED, MESSAGE_INVALID, IMPORT_LOOP ->
+                Rule.once(FindingKind.MESSAGES_REFUSED);
+            case INVALID_SUBJECT, SUBSCRIPTION_LIMIT, REQUEST_LIMIT, REQUEST_DROPPED, MQTT_LIMIT ->
+                Rule.once(FindingKind.REQUESTS_REFUSED);
+            case REQUEST_INVALID, MQTT_STORE_FAILED -> Rule.repeated(FindingKind.REQUESTS_REFUSED);
+            case REPLICATION_DROPPED -> Rule.repeated(FindingKind.INTERNAL_ERROR);
+            case INTERNAL_ERROR -> Rule.once(FindingKind.INTERNAL_ERROR);
+            case HANDSHAKE_ABANDONED,
+                    CREDENTIALS_ENDED,
+                    STALE_CONNECTION,
+                    CLIENT_REPLACED,
+                    CONSOLE_DENIED,
+                    NO_RESPONDERS,
+                    TRACE_DROPPED,
+                    STREAM_UNAVAILABLE,
+                    CONDITION_NOT_MET,
+                    REQUEST_DECLINED,
+                    REQUEST_UNAVAILABLE,
+                    MQTT_MESSAGE_EXPIRED,
+                    SCHEDULE_FAILED -> null;
+        };
+    }
+
+    void run() {
+        for (RefusalCause cause : RefusalCause.values()) {
+            Rule rule = ruleOf(cause);
+            if (rule != null) {
+                inspection.view().refusals().recent(cause).stream()
+                        .collect(Collectors.groupingBy(recent -> about(recent.last())))
+                        .forEach((about, recent) -> judge(rule, about, recent));
+            }
+        }
+    }
+
+    private Affected about(Refusal refusal) {
+        String server = inspection.view().serverName();
+        Affected about;
+        if (!refusal.consumer().isEmpty()) {
+            about = Affected.consumer(refusal.account(), refusal.stream(), refusal.consumer());
+        } else if (!refusal.stream().isEmpty()) {
+            about = Affected.stream(refusal.account(), refusal.stream());
+        } else {
+            about = Affected.account(refusal.account()).called("Server " + server);
+        }
+        return about.on(server).part(refusal.cause().label());
+    }
+
+    /** @param recent of each party, with the latest last */
+    private void judge(Rule rule, Affected about, List<RecentRefusals> recent) {
+        long count = recent.stream().mapToLong(RecentRefusals::count).sum();
+        if (count < rule.countMin() || isExplained(recent.get(0).last())) {
+            return;
+        }
+        RecentRefusals latest = recent.get(recent.size() - 1);
+        Refusal last = latest.last();
+        boolean isOngoing =
+                Duration.between(latest.lastAt(), inspection.now().date()).compareTo(ONGOING) < 0;
+        FindingSeverity severity = rule.isOutage() && isOngoing ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
+        inspection.add(about.via(count == 1 ? last.connection() : 0)
+                .finding(severity, rule.kind(), last.cause().describe(count))
+                .because(partiesOf(recent)
+                        + (count == 1 ? "The error was: " : "The last error was: ")
+                        + last.text()
+                        + '.')
+                .remedy(last.cause().remedy())
+                .since(recent.stream()
+                        .map(RecentRefusals::firstAt)
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow()));
+    }
+
+    /** While a store is full or has failed, that is the finding. The refusals remain one when it has passed. */
+    private boolean isExplained(Refusal refusal) {
+        boolean isOfStorage =
+                refusal.cause() == RefusalCause.STORAGE_LIMIT || refusal.cause() == RefusalCause.STORE_FAILED;
+        return isOfStorage
+                && inspection.hasFound(finding -> finding.severity() == FindingSeverity.PROBLEM
+                        && OF_STORAGE.contains(finding.kind())
+                        && List.of("", refusal.account())
+                                .contains(finding.about().account()));
+    }
+
+    private static String partiesOf(List<RecentRefusals> recent) {
+        List<String> parties = recent.stream()
+                .sorted(Comparator.comparingLong(RecentRefusals::count).reversed())
+                .map(each -> each.last().party())
+                .filter(party -> !party.isEmpty())
+                .toList();
+        if (parties.isEmpty()) {
+            return "";
+        }
+        int shown = Math.min(parties.size(), PARTIES_SHOWN);
+        return "This concerns " + String.join(", ", parties.subList(0, shown))
+                + (shown < recent.size() ? " and others. " : ". ");
+    }
+}

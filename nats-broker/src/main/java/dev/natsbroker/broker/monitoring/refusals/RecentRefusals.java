@@ -1,0 +1,14 @@
+package dev.natsbroker.broker.monitoring.refusals;
+
+import dev.natsbroker.broker.refusal.Refusal;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The refusals of the last {@link #PERIOD} that have the same cause, account, stream, consumer and party.
+ *
+ * @param last the latest of them; without the names for which there was no room
+ */
+public record RecentRefusals(Refusal last, long count, Instant firstAt, Instant lastAt) {
+    public static final Duration PERIOD = Duration.ofMinutes(15);
+}
