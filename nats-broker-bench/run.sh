@@ -5,6 +5,7 @@
 #   nats-broker-bench/run.sh cluster PEER [ROUNDS]    routes and replicated streams on three servers of each kind
 #   nats-broker-bench/run.sh mqtt PEER [ROUNDS]       MQTT messages and sessions, compared with a nats-server and with Mosquitto
 #   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
+#   nats-broker-bench/run.sh soak [MINUTES]           an hour of streams, consumers and connections that come and go; memory must be level
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
 #   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
@@ -14,7 +15,7 @@
 #   nats-broker-bench/run.sh log-app ADDRESS REPLICAS that application alone, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first four need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
-# kafka needs Linux and Python, and takes these too.
+# kafka needs Linux and Python, and takes these too. soak needs Linux, Python and a JDK, and takes --help.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 server=$root/nats-server
@@ -61,9 +62,9 @@ case ${1:-} in
     [[ $# -ge 2 ]] || usage
     build_server
     exec python3 -B "$programs/mqtt.py" "$server" "${@:2}" ;;
-  footprint)
+  footprint | soak)
     build_server
-    exec python3 -B "$programs/footprint.py" "$server" "${@:2}" ;;
+    exec python3 -B "$programs/$1.py" "$server" "${@:2}" ;;
   tenants)
     [[ $# -ge 2 ]] || usage
     build_benchmarks

@@ -1,4 +1,5 @@
 """Server processes on the loopback interface, a small client, and the load generator. Linux only: the measurements come from /proc."""
+import collections
 import contextlib
 import json
 import os
@@ -8,6 +9,7 @@ import subprocess
 import tempfile
 import time
 import urllib.request
+import uuid
 from pathlib import Path
 
 HOST = "127.0.0.1"
@@ -110,28 +112,46 @@ class Workspace(contextlib.ExitStack):
         return server
 
 
+Message = collections.namedtuple("Message", "reply payload")
+
+
 class Client:
     def __init__(self, server):
         self.socket = socket.create_connection((HOST, server.port), TIMEOUT_SECONDS)
         self.input = self.socket.makefile("rb")
-        self.send(b'CONNECT {"verbose":false}\r\nSUB _INBOX.bench 0\r\n')
+        self.unread = collections.defaultdict(collections.deque)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.inbox = f"_INBOX.{uuid.uuid4().hex}"
+        self.send(f'CONNECT {{"verbose":false}}\r\nSUB {self.inbox} 0\r\n'.encode())
 
     def send(self, commands):
         """Returns when the server has processed them."""
         self.socket.sendall(commands + b"PING\r\n")
-        self._read_until(b"PONG")
+        while not self._read_operation().startswith(b"PONG"):
+            pass
 
     def request(self, subject, body=""):
-        self.socket.sendall(f"PUB {subject} _INBOX.bench {len(body)}\r\n{body}\r\n".encode())
-        size = int(self._read_until(b"MSG ").split()[-1])
-        return json.loads(self.input.read(size + 2))
+        self.socket.sendall(f"PUB {subject} {self.inbox} {len(body)}\r\n{body}\r\n".encode())
+        return json.loads(self.next_message(sid=0).payload)
 
-    def _read_until(self, start):
-        while not (line := self.input.readline()).startswith(start):
-            if not line or line.startswith(b"-ERR"):
-                raise Failure(f"the server has closed the connection: {line.decode().strip()}")
-            if line.startswith(b"PING"):
-                self.socket.sendall(b"PONG\r\n")
+    def next_message(self, sid):
+        while not self.unread[sid]:
+            self._read_operation()
+        return self.unread[sid].popleft()
+
+    def close(self):
+        self.input.close()
+        self.socket.close()
+
+    def _read_operation(self):
+        line = self.input.readline()
+        if not line or line.startswith(b"-ERR"):
+            raise Failure(f"the server has closed the connection: {line.decode().strip()}")
+        if line.startswith(b"PING"):
+            self.socket.sendall(b"PONG\r\n")
+        elif line.startswith(b"MSG "):
+            _, _, sid, *reply, size = line.decode().split()
+            self.unread[int(sid)].append(Message("".join(reply), self.input.read(int(size) + 2)[:-2]))
         return line
 
 
