@@ -68,7 +68,10 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "17.0.15, Linux, gnu, false, 63",
+        "17.0.2, Linux, gnu, false, 63",
+        "17.0.15, Linux, gnu, true, 63",
+        "17.0.20, Linux, gnu, true, 63",
+        "20.0.2, Linux, gnu, false, 63",
         "21, Linux, gnu, false, 63",
         "21.0.2, Linux, gnu, false, 63",
         "21.0.3, Linux, gnu, true, 63",

@@ -7,6 +7,12 @@ import java.nio.file.Path;
 
 /** A file of the process's file system. */
 final class SystemDiskFile implements DiskFile {
+    /**
+     * The JDK copies a heap buffer through native memory of the same size, which the thread then keeps for as long as it lives. Each of the
+     * threads that work on files would end up with as much as the largest file.
+     */
+    private static final int HEAP_BYTES_AT_ONCE = 256 << 10;
+
     private final Path path;
     private final FileChannel channel;
 
@@ -19,7 +25,7 @@ final class SystemDiskFile implements DiskFile {
     public int read(ByteBuffer target, long position) throws IOException {
         int total = 0;
         while (target.hasRemaining()) {
-            int read = channel.read(target, position + total);
+            int read = readPart(target, position + total);
             if (read < 0) {
                 break;
             }
@@ -28,12 +34,36 @@ final class SystemDiskFile implements DiskFile {
         return total;
     }
 
+    private int readPart(ByteBuffer target, long position) throws IOException {
+        int limit = target.limit();
+        try {
+            return channel.read(limitToPart(target), position);
+        } finally {
+            target.limit(limit);
+        }
+    }
+
+    private int writePart(ByteBuffer source, long position) throws IOException {
+        int limit = source.limit();
+        try {
+            return channel.write(limitToPart(source), position);
+        } finally {
+            source.limit(limit);
+        }
+    }
+
+    private static ByteBuffer limitToPart(ByteBuffer buffer) {
+        return buffer.isDirect() || buffer.remaining() <= HEAP_BYTES_AT_ONCE
+                ? buffer
+                : buffer.limit(buffer.position() + HEAP_BYTES_AT_ONCE);
+    }
+
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         long at = position;
         try {
             while (source.hasRemaining()) {
-                at += channel.write(source, at);
+                at += writePart(source, at);
             }
         } catch (IOException e) {
             throw DiskFullCheck.isCauseOf(e, path)

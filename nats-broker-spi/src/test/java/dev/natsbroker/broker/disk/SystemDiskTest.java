@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +33,28 @@ class SystemDiskTest {
             file.truncate(3);
             assertThat(file.size()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void shouldKeepLittleNativeMemoryAfterLargeReadsAndWrites(@TempDir Path directory) throws IOException {
+        byte[] bytes = new byte[8 << 20];
+        new Random(1).nextBytes(bytes);
+        ByteBuffer target = ByteBuffer.allocate(bytes.length + 1);
+        long before = nativeBufferBytes();
+
+        try (DiskFile file = disk.open(directory.resolve("a"))) {
+            file.write(ByteBuffer.wrap(bytes), 3);
+            file.read(target, 3);
+        }
+
+        assertThat(nativeBufferBytes() - before).isLessThan(1 << 20);
+        assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(bytes));
+    }
+
+    private static long nativeBufferBytes() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
     }
 
     @Test
