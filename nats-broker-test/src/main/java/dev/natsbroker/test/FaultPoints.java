@@ -178,8 +178,8 @@ final class FaultPoints {
         }
 
         @Override
-        public void refused(Message message) {
-            receiver.refused(message);
+        public boolean refused(Message message) {
+            return receiver.refused(message);
         }
     }
 
@@ -197,8 +197,8 @@ final class FaultPoints {
         }
 
         @Override
-        public void forget(Account account) {
-            publishers.forget(account);
+        public void sweep() {
+            publishers.sweep();
         }
 
         @Override

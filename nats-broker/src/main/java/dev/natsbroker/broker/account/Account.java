@@ -36,6 +36,7 @@ public final class Account {
     private volatile @Nullable TraceOptions tracing;
     private volatile @Nullable PermissionOptions refused;
     private volatile @Nullable ResponseWatcher responseWatcher;
+    private volatile boolean removed;
 
     /** An account without limits and mappings. */
     public Account(String name, boolean system) {
@@ -51,6 +52,15 @@ public final class Account {
     /** Whether it is the system account. */
     public boolean isSystem() {
         return system;
+    }
+
+    /** Whether it is no longer configured. An account that returns under the same name is another object. */
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    void markRemoved() {
+        removed = true;
     }
 
     /** The subscriptions of the account. */

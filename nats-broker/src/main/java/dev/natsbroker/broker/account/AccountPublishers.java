@@ -7,8 +7,8 @@ public interface AccountPublishers {
     /** The publisher for {@code account}. */
     Publisher of(Account account);
 
-    /** Discards the publisher of a removed account. */
-    void forget(Account account);
+    /** Releases what is cached of removed subscriptions and accounts. */
+    void sweep();
 
     /** Sends the published messages. */
     void flush();

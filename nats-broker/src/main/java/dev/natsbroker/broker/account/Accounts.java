@@ -13,6 +13,7 @@ public final class Accounts {
     private final Map<String, Account> byName = new ConcurrentHashMap<>();
     private final List<Consumer<Account>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
+    private final List<Map<Account, ?>> tables = new CopyOnWriteArrayList<>();
     private final Account defaultAccount;
     private final @Nullable Account systemAccount;
 
@@ -60,7 +61,18 @@ public final class Accounts {
 
     /** Removes an account that is no longer configured. */
     public void remove(String name) {
-        byName.remove(name);
+        Account removed = byName.remove(name);
+        if (removed != null) {
+            removed.markRemoved();
+            tables.forEach(table -> table.remove(removed));
+        }
+    }
+
+    /** A new thread-safe map, which loses the entry of an account when that is removed. For owners that live as long as the broker. */
+    public <V> Map<Account, V> newTable() {
+        Map<Account, V> table = new ConcurrentHashMap<>();
+        tables.add(table);
+        return table;
     }
 
     /** The account of users without an account. */

@@ -170,6 +170,7 @@ public final class Clients {
         } finally {
             closedLock.unlock();
         }
+        client.loop().tryExecute(decoderOf(client.loop())::forgetSender);
         watcher.closed(ended);
     }
 

@@ -97,6 +97,7 @@ final class MessageBatch implements Runnable {
         }
         runReceivers.clear();
         runOrigins.clear();
+        view.origin(null); // a pooled batch must not keep a closed connection
         int done = length;
         int messages = count;
         count = 0;

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.runtime.Timers;
 import java.util.random.RandomGenerator;
 
 /** Publishes to clients from a thread that is not an event loop. Owned by that thread; messages are sent on {@link #flush()}. */
@@ -31,8 +32,13 @@ public final class LanePublisher implements AccountPublishers {
     }
 
     @Override
-    public void forget(Account account) {
-        router.forget(account);
+    public void sweep() {
+        router.sweep();
+    }
+
+    /** Sweeps periodically from now on, by the timers of its thread. */
+    public void keepSweeping(Timers timers) {
+        router.keepSweeping(timers);
     }
 
     @Override

@@ -95,6 +95,9 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         for (int i = 0; i < contexts.length; i++) {
             contexts[i] = new LoopContext(loops.get(i), contexts, threads, memory, clock, random.get());
         }
+        for (LoopContext context : contexts) {
+            context.execute(() -> context.router.keepSweeping(context.timers));
+        }
         return List.of(contexts);
     }
 

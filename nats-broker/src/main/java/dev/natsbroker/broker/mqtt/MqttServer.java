@@ -73,7 +73,7 @@ public final class MqttServer {
         }
         MqttLoop loop = loops.get(0).loop();
         loop.after(AccountSessions.SWEEP_INTERVAL, this::sweep);
-        accounts.keySet().removeIf(account -> clients.accounts().find(account.name()) != account);
+        accounts.keySet().removeIf(Account::isRemoved);
         for (Account account : clients.accounts().all()) {
             if (accounts.containsKey(account) || AccountSessions.areStored(account, options.get())) {
                 sessionsOf(account, loop).sweep();

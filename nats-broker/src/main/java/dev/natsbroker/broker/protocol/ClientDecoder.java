@@ -36,6 +36,12 @@ public final class ClientDecoder extends OperationDecoder<ClientOperations> {
         };
     }
 
+    /** Lets go of the last message's sender, so that a closed connection does not stay reachable. Called between two reads. */
+    public void forgetSender() {
+        common.message().origin(null);
+        publish.forgetSender();
+    }
+
     /** Publishes the common message that ends at {@code firstEnd}, and those that repeat its control line. */
     private int publishBurst(ClientOperations client, byte[] bytes, int firstEnd, int to) {
         int end;

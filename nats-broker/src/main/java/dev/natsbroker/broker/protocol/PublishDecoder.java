@@ -54,6 +54,10 @@ final class PublishDecoder {
         return size;
     }
 
+    void forgetSender() {
+        message.origin(null);
+    }
+
     /** The message whose payload follows the line. Valid until the next call. */
     Message message(ControlLine line, byte[] bytes) {
         Arguments arguments = line.arguments();

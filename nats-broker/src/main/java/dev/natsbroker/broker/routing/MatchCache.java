@@ -33,6 +33,7 @@ public final class MatchCache {
     private @Nullable MatchCache awaited;
 
     private int lastChange;
+    private int sweptChange;
     private int displaced;
     private long hits;
     private long misses;
@@ -134,13 +135,34 @@ public final class MatchCache {
         }
     }
 
+    /** Drops the outdated entries. Their subjects may never be published again, and they keep closed connections and deleted streams reachable. */
+    void sweep() {
+        if (awaited != null) {
+            awaited.sweep();
+        }
+        int change = interest.changes();
+        if (change == sweptChange) {
+            return;
+        }
+        sweptChange = change;
+        last = null;
+        for (int slot = 0; slot < table.length; slot++) {
+            Receivers receivers = table[slot];
+            if (receivers != null && !isCurrent(receivers)) {
+                table[slot] = null;
+            }
+        }
+    }
+
+    private boolean isCurrent(Receivers receivers) {
+        return receivers.isCurrent(interest.literalGeneration(receivers.hash()), interest.wildcardGeneration());
+    }
+
     /** Statistics of the receiver counts of the valid cache entries. */
     public IntSummaryStatistics fanouts() {
         IntSummaryStatistics fanouts = new IntSummaryStatistics();
         for (Receivers receivers : table) {
-            if (receivers != null
-                    && receivers.isCurrent(
-                            interest.literalGeneration(receivers.hash()), interest.wildcardGeneration())) {
+            if (receivers != null && isCurrent(receivers)) {
                 fanouts.accept(
                         receivers.matches().plainCount() + receivers.matches().groupCount());
             }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
+import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.trace.Trace;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Router {
     private static final byte[] NO_SUBJECT = {};
+    private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final DeliveryBatch batch;
     private final RandomGenerator random;
@@ -92,9 +95,18 @@ public final class Router {
         return caches.computeIfAbsent(account, MatchCache::new);
     }
 
-    /** Discards the cache of a removed account. */
-    public void forget(Account account) {
-        caches.remove(account);
+    /** Releases what the caches hold of removed subscriptions and accounts. */
+    public void sweep() {
+        caches.values().forEach(MatchCache::sweep);
+        caches.keySet().removeIf(Account::isRemoved);
+    }
+
+    /** Sweeps periodically from now on. Called on the router's thread, which owns {@code timers}. */
+    public void keepSweeping(Timers timers) {
+        timers.after(SWEEP_NANOS, () -> {
+            keepSweeping(timers);
+            sweep();
+        });
     }
 
     /**

@@ -13,7 +13,9 @@ public record RouterPublishers(Router router) implements AccountPublishers {
     }
 
     @Override
-    public void forget(Account account) {}
+    public void sweep() {
+        router.sweep();
+    }
 
     @Override
     public void flush() {

@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -70,7 +69,7 @@ public final class Gateways implements AutoCloseable {
     private final byte[] replyPrefix;
     private final Map<String, RemoteCluster> remotes = new ConcurrentSkipListMap<>();
     private final List<InboundGateway> inbound = new CopyOnWriteArrayList<>();
-    private final Map<Account, RecentInterest> recent = new ConcurrentHashMap<>();
+    private final Map<Account, RecentInterest> recent;
     private volatile boolean isStopped;
 
     /**
@@ -101,6 +100,7 @@ public final class Gateways implements AutoCloseable {
     public Gateways(BrokerOptions options, PeerHandshake self, PeerHost host, GatewayEvents events) {
         GatewayOptions gateway = options.gateway();
         this.host = host;
+        this.recent = host.accounts().newTable();
         this.port = PeerPort.open(gateway.host(), gateway.port(), host.network());
         this.info =
                 self.with("host", gateway.host()).with("port", port.address().getPort());

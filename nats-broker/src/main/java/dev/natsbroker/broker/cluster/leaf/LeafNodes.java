@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +73,7 @@ public final class LeafNodes implements AutoCloseable {
     private final LearnedLimits learnedLimits = new LearnedLimits();
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
     private final Queue<ClosedLeafNode> closed = new LinkedBlockingQueue<>(CLOSED_MAX);
-    private final Map<Account, String> loopDetection = new ConcurrentHashMap<>();
+    private final Map<Account, String> loopDetection;
     private final AtomicBoolean followsExtension = new AtomicBoolean();
     private volatile List<String> urls = List.of();
     private volatile List<String> urlsOfOthers = List.of();
@@ -102,6 +101,7 @@ public final class LeafNodes implements AutoCloseable {
             JetStreamExtension extension) {
         LeafNodeOptions leafs = options.leafNodes();
         this.host = host;
+        this.loopDetection = host.accounts().newTable();
         this.port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), host.network());
         this.owner = host.owner();
         this.dialers = new DialerFactory(host);

@@ -70,6 +70,10 @@ final class ApiAccount {
         return core.isSystem();
     }
 
+    boolean isRemoved() {
+        return core.isRemoved();
+    }
+
     /** Whether requests with this subject go to the JetStream of another account. */
     boolean imports(String subject) {
         byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);

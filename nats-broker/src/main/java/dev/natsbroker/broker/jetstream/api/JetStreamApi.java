@@ -126,6 +126,13 @@ public final class JetStreamApi {
         }
     }
 
+    /** Stops answering in the accounts that are no longer configured. */
+    public void stopServingRemoved() {
+        List.copyOf(served.values()).stream()
+                .filter(ApiAccount::isRemoved)
+                .forEach(account -> stopServing(account.name()));
+    }
+
     /** How many requests of all accounts were answered, and how many of them with an error; callable from any thread. */
     public ApiStats stats() {
         long total = 0;

@@ -18,9 +18,10 @@ record LaneMaintenance(JetStreamSetup setup, LaneStores stores, StorageWatch sto
         lane.lane().execute(() -> watch(lane, new ClockWatch(setup.clock())));
     }
 
-    /** Periodically has the stores release unused memory, and measures their growth. */
+    /** Periodically has the stores and the publishers release unused memory, and measures their growth. */
     private void tick(LaneResources lane) {
         lane.lane().timers().after(TICK_NANOS, () -> tick(lane));
+        lane.publishers().sweep();
         if (lane.number() == 0) {
             storageWatch.sample();
         }

@@ -98,6 +98,7 @@ final class Sharing {
                             account.exports().stream().anyMatch(export -> export.latency() != null)));
         }
         shareJetStreamOfOthers(options);
+        responses.keySet().removeIf(Account::isRemoved);
         // The other servers of a hub may have leaf nodes that this one has not.
         boolean isOfLargerHub = options.leafNodes().port() != 0
                 && (options.cluster().enabled() || options.gateway().enabled());

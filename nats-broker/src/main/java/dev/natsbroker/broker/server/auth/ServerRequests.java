@@ -147,7 +147,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         }
 
         private Branch listen(Account account) {
-            branches.keySet().removeIf(known -> accounts.find(known.name()) != known); // the account was deleted
+            branches.keySet().removeIf(Account::isRemoved);
             Subscription inboxes = new Subscription(
                     intake.sinkOf(this), (INBOXES + '*').getBytes(StandardCharsets.US_ASCII), null, SID);
             account.interest().add(inboxes);

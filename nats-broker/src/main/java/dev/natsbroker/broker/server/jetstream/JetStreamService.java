@@ -257,6 +257,7 @@ public final class JetStreamService implements JetStreamView, Service {
     private void apply(BrokerOptions options) {
         engine.reconfigure(defaultStore.in(options.jetStream()));
         disableAccountsWithoutJetStream(options);
+        control.execute(api::stopServingRemoved);
         List<CompletableFuture<?>> serving = new ArrayList<>();
         for (Account account : withStoredStreamsFirst()) {
             JetStreamAccountOptions limits = options.jetStreamOf(account.name());

@@ -31,6 +31,7 @@ public record ControlLane(Lane lane, LanePublisher publishers, LaneFailures fail
                         failure -> failures.report("A task of nats-control", failure));
         LanePublisher publishers = new LanePublisher(threads, environment.random());
         lane.execute(() -> lane.atBatchEnd(publishers::flush));
+        lane.execute(() -> publishers.keepSweeping(lane.timers()));
         return new ControlLane(lane, publishers, failures, environment.log());
     }
 

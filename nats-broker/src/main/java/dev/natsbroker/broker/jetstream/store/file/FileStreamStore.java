@@ -490,7 +490,7 @@ public final class FileStreamStore implements StreamStore {
         closeIndexes();
         messages.reader().release();
         messages.segments().forgetAll();
-        messages.writer().writeShared();
+        messages.writer().unshare();
         StreamDirectories.trash(context);
     }
 

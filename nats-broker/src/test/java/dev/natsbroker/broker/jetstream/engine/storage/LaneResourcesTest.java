@@ -70,7 +70,7 @@ class LaneResourcesTest {
         }
 
         @Override
-        public void forget(Account account) {}
+        public void sweep() {}
 
         @Override
         public void flush() {}

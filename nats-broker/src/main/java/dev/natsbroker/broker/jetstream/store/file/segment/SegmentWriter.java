@@ -87,10 +87,18 @@ public final class SegmentWriter {
     }
 
     /** Flushes because the lane is over its limit. */
-    public void writeShared() {
+    void writeShared() {
         isQueued = false;
         flushIfPossible();
         count();
+    }
+
+    /** Gives up the share of a deleted stream in the lane's limit. */
+    public void unshare() {
+        if (shared != null && isQueued) {
+            shared.ends(this);
+        }
+        writeShared();
     }
 
     public boolean isFull() {

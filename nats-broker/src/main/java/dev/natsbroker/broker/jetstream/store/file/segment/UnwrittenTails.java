@@ -46,6 +46,11 @@ public final class UnwrittenTails {
         gathering.add(writer);
     }
 
+    /** Forgets the writer of a deleted stream, which would otherwise stay queued until the lane reaches its limit. */
+    void ends(SegmentWriter writer) {
+        gathering.remove(writer);
+    }
+
     /** Adjusts the total by {@code more}, which may be negative. */
     void changed(int more) {
         bytes += more;
