@@ -10,42 +10,101 @@ import io.netty.resolver.HostsFileEntriesResolver;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsNameResolverChannelStrategy;
+import io.netty.resolver.dns.DnsServerAddressStreamProvider;
+import io.netty.resolver.dns.UnixResolverDnsServerAddressStreamProvider;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves host names, from the hosts file or by DNS. Unlike in the JDK and Reactor Netty, results are not cached, because a server that
- * restarts in a container immediately has a new address. Thread-safe.
+ * Resolves host names, from the hosts file or by the name servers in {@code resolv.conf}. Unlike in the JDK and Reactor Netty, results are not
+ * cached, because a server that restarts in a container immediately has a new address. Thread-safe.
+ *
+ * <p>If that file names no server, the operating system resolves. Netty's default would be to ask a public service, which nobody has configured.
  */
 final class NameLookup {
     private final EventLoops loops;
+    private final Path configuration;
+    private final Function<String, List<InetAddress>> system;
 
     NameLookup(EventLoops loops) {
-        this.loops = loops;
+        this(loops, Path.of("/etc"), NameLookup::askSystem);
     }
 
-    /** The addresses of {@code host}, a name or an address; completes on {@code loop} unless it is an address. */
+    /**
+     * @param configuration the directory of {@code resolv.conf}
+     * @param system the operating system's resolver, which blocks
+     */
+    NameLookup(EventLoops loops, Path configuration, Function<String, List<InetAddress>> system) {
+        this.loops = loops;
+        this.configuration = configuration;
+        this.system = system;
+    }
+
+    /** The addresses of {@code host}, a name or an address; completes on any thread. */
     CompletableFuture<List<InetAddress>> addressesOf(String host, LoopContext loop) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal != null) {
             return CompletableFuture.completedFuture(List.of(literal));
         }
-        // Reading the hosts file blocks.
-        return CompletableFuture.supplyAsync(DefaultHostsFileEntriesResolver::new, GlobalEventExecutor.INSTANCE)
-                .thenComposeAsync(hosts -> resolve(host, hosts, loop.eventLoop()), loop.eventLoop());
+        // Reading the files blocks.
+        return CompletableFuture.supplyAsync(() -> begin(host, loop.eventLoop()), GlobalEventExecutor.INSTANCE)
+                .thenCompose(Function.identity());
     }
 
-    private CompletableFuture<List<InetAddress>> resolve(String host, HostsFileEntriesResolver hosts, EventLoop loop) {
+    private CompletableFuture<List<InetAddress>> begin(String host, EventLoop loop) {
+        DnsServerAddressStreamProvider servers = nameServers();
+        if (servers == null) {
+            return CompletableFuture.supplyAsync(() -> system.apply(host), NameLookup::runOnOwnThread);
+        }
+        return CompletableFuture.completedFuture(new DefaultHostsFileEntriesResolver())
+                .thenComposeAsync(hosts -> resolve(host, hosts, servers, loop), loop);
+    }
+
+    /** Null if none is configured. */
+    private @Nullable DnsServerAddressStreamProvider nameServers() {
+        try {
+            return new UnixResolverDnsServerAddressStreamProvider(
+                    configuration.resolve("resolv.conf").toString(),
+                    configuration.resolve("resolver").toString());
+        } catch (IOException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** A name that takes long must not delay the others. */
+    private static void runOnOwnThread(Runnable lookup) {
+        Thread thread = new Thread(lookup, "nats-lookup");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static List<InetAddress> askSystem(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private CompletableFuture<List<InetAddress>> resolve(
+            String host, HostsFileEntriesResolver hosts, DnsServerAddressStreamProvider servers, EventLoop loop) {
         EventLoopGroup group = loops.resources().onServer(loops.preferNative());
         DnsNameResolver resolver = new DnsNameResolverBuilder(loop)
                 .datagramChannelFactory(() -> loops.resources().onChannel(DatagramChannel.class, group))
                 .socketChannelFactory(() -> loops.resources().onChannel(SocketChannel.class, group))
                 .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
                 .hostsFileEntriesResolver(hosts)
+                .nameServerProvider(servers)
                 .build();
         CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
         Future<List<InetAddress>> answer = resolver.resolveAll(host);
