@@ -65,11 +65,21 @@ final class SystemDisk implements Disk {
     public DiskFile open(Path path) throws IOException {
         try {
             return new SystemDiskFile(
-                    path,
-                    FileChannel.open(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+                    path, channel(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
             throw tellingSpace("make", path, e);
+        }
+    }
+
+    private static FileChannel channel(Path path, OpenOption... options) throws IOException {
+        return withReserve(() -> FileChannel.open(path, options));
+    }
+
+    private static <T> T withReserve(DescriptorReserve.Opener<T> opener) throws IOException {
+        try {
+            return opener.open();
+        } catch (IOException e) {
+            return DescriptorReserve.ofProcess().retry(opener, e);
         }
     }
 
@@ -112,7 +122,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public DiskFile openExisting(Path path) throws IOException {
-        return new SystemDiskFile(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return new SystemDiskFile(path, channel(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
     /** Avoids a channel, which costs more to set up: startup reads several small files for each stream. */
@@ -144,7 +154,7 @@ final class SystemDisk implements Disk {
             return List.of(); // opening a named pipe would block forever
         }
         List<Path> paths = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+        try (DirectoryStream<Path> entries = withReserve(() -> Files.newDirectoryStream(directory))) {
             entries.forEach(paths::add);
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
@@ -193,7 +203,7 @@ final class SystemDisk implements Disk {
             // The directories of Windows cannot be opened as files; NTFS keeps a journal of their changes itself.
             return;
         }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = channel(directory, StandardOpenOption.READ)) {
             force(channel, directory);
         }
     }

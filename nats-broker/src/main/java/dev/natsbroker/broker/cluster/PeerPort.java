@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.SocketListener;
@@ -28,8 +29,10 @@ public final class PeerPort implements AutoCloseable {
      *
      * @throws BindFailedException if the address cannot be listened on
      */
-    public static PeerPort open(String host, int port, Network network) {
-        return new PeerPort(host, port, network);
+    public static PeerPort open(String host, int port, Network network, AcceptGuard guard) {
+        PeerPort opened = new PeerPort(host, port, network);
+        opened.listener.guard(guard);
+        return opened;
     }
 
     /** The listen address. */

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.config.MonitorOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.OpenSockets;
 import dev.natsbroker.broker.transport.TlsSetup;
@@ -75,6 +76,7 @@ public final class MonitoringServer implements AutoCloseable {
         boolean preferNative = options.engine().transport() != EngineOptions.Transport.NIO;
         try {
             DisposableServer bound = secured.runOn(loops, preferNative).bindNow(BIND_TIMEOUT);
+            bound.channel().pipeline().addFirst(new AcceptGuard(AcceptGuard.Kind.MONITORING, () -> secure, log));
             MonitoringServer server = new MonitoringServer(handler, loops, bound, connections);
             log.info("Starting " + (secure ? "https" : "http") + " monitor on "
                     + hostAndPort(options.monitorHost(), server.address().getPort()));

@@ -11,6 +11,12 @@ public enum RefusalCause {
     CONNECTION_LIMIT(
             "has rejected {connection} at a limit",
             "Raise max_connections of the server or the limit of the account, or find the clients that leak connections."),
+    OUT_OF_DESCRIPTORS(
+            "has refused {connection} for lack of file descriptors",
+            "Raise the limit of open files (ulimit -n, or LimitNOFILE of systemd), or close the connections that are not needed."),
+    ACCEPT_FAILED(
+            "has had {failure} to accept a connection",
+            "Raise the limit of open files (ulimit -n, or LimitNOFILE of systemd), or free what else the error names."),
     HANDSHAKE_RATE(
             "has rejected {connection} at the rate limit of TLS",
             "Raise connection_rate_limit in the tls block, or let the clients reconnect less often."),

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.runtime.ServerLog;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class ClientListener implements AutoCloseable {
      * @param tls the TLS of the port, or null for plain text
      * @param proxied whether connections may start with a PROXY protocol header
      * @param interceptor is called for each connection
+     * @param kind who connects, for refusals when file descriptors run out
      * @throws BindFailedException if the address cannot be listened on
      */
     public ClientListener(
@@ -30,7 +32,9 @@ public final class ClientListener implements AutoCloseable {
             ClientFactory clients,
             @Nullable TlsSetup tls,
             boolean proxied,
-            ChannelInterceptor interceptor) {
+            ChannelInterceptor interceptor,
+            AcceptGuard.Kind kind,
+            ServerLog log) {
         this.network = network;
         this.clients = clients;
         this.interceptor = interceptor;
@@ -41,6 +45,7 @@ public final class ClientListener implements AutoCloseable {
         } catch (RuntimeException e) {
             throw BindFailedException.of(host, port, e);
         }
+        sockets.guard(new AcceptGuard(kind, () -> this.tls != null, log));
     }
 
     private void serve(Channel channel, LoopContext loop) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.disk.DescriptorReserve;
 import dev.natsbroker.broker.link.LoopContext;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -27,6 +28,7 @@ final class SocketDialer {
      * each for {@code timeout}, so that connections are spread over the servers behind it.
      */
     void dial(LoopContext loop, String host, int port, Duration timeout, Network.Caller caller) {
+        DescriptorReserve.ofProcess().releaseIfLast();
         new NameLookup(loops).addressesOf(host, loop).whenComplete((addresses, failure) -> {
             if (failure == null) {
                 // A connection is bound to the loop on which it was initiated.

@@ -122,6 +122,13 @@ public final class SocketListener implements AutoCloseable {
         return (InetSocketAddress) server.localAddress();
     }
 
+    /** Lets {@code guard} see each socket first. */
+    public void guard(AcceptGuard guard) {
+        if (server.hasAttr(STARTED)) { // other networks use no descriptors
+            server.pipeline().addFirst(guard);
+        }
+    }
+
     /** Starts accepting sockets. Connections made since {@link #bind} wait until then. */
     public void accept() {
         server.config().setAutoRead(true);

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.connection.WebRequest;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import dev.natsbroker.broker.transport.ClientFactory;
@@ -92,6 +93,7 @@ public final class WebSocketListener implements AutoCloseable {
         } catch (RuntimeException e) {
             throw BindFailedException.of("Unable to listen for websocket connections", options.host(), port, e);
         }
+        sockets.guard(new AcceptGuard(AcceptGuard.Kind.WEBSOCKET, () -> this.tls != null, log));
     }
 
     /** The listen address. */

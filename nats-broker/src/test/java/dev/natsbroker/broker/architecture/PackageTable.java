@@ -75,7 +75,7 @@ final class PackageTable {
                 "subject",
                 "config",
                 "runtime");
-        row("transport", "connection", "link", "auth", "protocol", "config", "runtime", "text");
+        row("transport", "connection", "link", "auth", "protocol", "config", "disk", "runtime", "text");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
         row("mqtt.packet");
         row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");

@@ -9,6 +9,8 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A broker with JetStream in a process of its own, to be killed. */
@@ -39,15 +41,28 @@ final class BrokerProcess implements AutoCloseable {
         return launch(IN_CLUSTER, option);
     }
 
-    private static BrokerProcess launch(String argument, String option) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        option,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        BrokerProcess.class.getName(),
-                        argument)
+    /** Starts one that may have only so many files and sockets open. */
+    static BrokerProcess startWithDescriptors(Path store, int limit) throws IOException {
+        return launch(
+                store.toString(),
+                "-XX:TieredStopAtLevel=1",
+                "sh",
+                "-c",
+                "ulimit -n " + limit + " && exec \"$@\"",
+                "sh");
+    }
+
+    private static BrokerProcess launch(String argument, String option, String... wrapper) throws IOException {
+        List<String> command = new ArrayList<>(List.of(wrapper));
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                option,
+                "-cp",
+                System.getProperty("java.class.path"),
+                BrokerProcess.class.getName(),
+                argument));
+        Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         BufferedReader output =

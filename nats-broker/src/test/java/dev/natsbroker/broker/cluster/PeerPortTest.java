@@ -2,6 +2,8 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.Slf4jLog;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.EventLoops;
 import java.net.Socket;
 import java.util.List;
@@ -18,7 +20,7 @@ class PeerPortTest {
     @Test
     void shouldServeAServerThatConnectedBeforeTheStart() throws Exception {
         List<Integer> served = new CopyOnWriteArrayList<>();
-        try (PeerPort port = PeerPort.open("127.0.0.1", -1, loops);
+        try (PeerPort port = PeerPort.open("127.0.0.1", -1, loops, AcceptGuard.ofServers(new Slf4jLog()));
                 Socket early =
                         new Socket(port.address().getAddress(), port.address().getPort())) {
             for (int i = 0; i < 3; i++) { // the loop notices the socket

@@ -21,6 +21,7 @@ import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.PeerTls;
 import java.net.InetSocketAddress;
@@ -101,7 +102,7 @@ public final class Gateways implements AutoCloseable {
         GatewayOptions gateway = options.gateway();
         this.host = host;
         this.recent = host.accounts().newTable();
-        this.port = PeerPort.open(gateway.host(), gateway.port(), host.network());
+        this.port = PeerPort.open(gateway.host(), gateway.port(), host.network(), AcceptGuard.ofServers(host.log()));
         this.info =
                 self.with("host", gateway.host()).with("port", port.address().getPort());
         this.ownName = Objects.requireNonNull(gateway.name());

@@ -18,6 +18,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
@@ -102,7 +103,13 @@ public final class LeafNodes implements AutoCloseable {
         LeafNodeOptions leafs = options.leafNodes();
         this.host = host;
         this.loopDetection = host.accounts().newTable();
-        this.port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), host.network());
+        this.port = leafs.port() == 0
+                ? null
+                : PeerPort.open(
+                        leafs.host(),
+                        leafs.port(),
+                        host.network(),
+                        new AcceptGuard(AcceptGuard.Kind.LEAF_NODE, () -> tls != null, host.log()));
         this.owner = host.owner();
         this.dialers = new DialerFactory(host);
         this.options = options;

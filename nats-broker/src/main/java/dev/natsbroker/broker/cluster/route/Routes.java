@@ -20,6 +20,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ public final class Routes implements AutoCloseable {
     public Routes(BrokerOptions options, PeerHandshake self, PeerHost host, RouteEvents events) {
         ClusterOptions cluster = options.cluster();
         this.host = host;
-        this.port = PeerPort.open(cluster.host(), cluster.port(), host.network());
+        this.port = PeerPort.open(cluster.host(), cluster.port(), host.network(), AcceptGuard.ofServers(host.log()));
         this.self = self;
         this.accounts = host.accounts();
         this.owner = host.owner();

@@ -47,6 +47,7 @@ record RefusalChecks(Inspection inspection) {
     private static @Nullable Rule ruleOf(RefusalCause cause) {
         return switch (cause) {
             case CONNECTION_LIMIT, HANDSHAKE_RATE -> Rule.once(FindingKind.CONNECTIONS_REFUSED);
+            case OUT_OF_DESCRIPTORS, ACCEPT_FAILED -> Rule.outage(FindingKind.CONNECTIONS_REFUSED);
             case PROTOCOL_VIOLATION, LINK_REJECTED -> Rule.repeated(FindingKind.CONNECTIONS_REFUSED);
             case HANDSHAKE_FAILED -> Rule.repeated(FindingKind.HANDSHAKES_FAILING);
             case LOGIN_REJECTED, LOGIN_TIMEOUT, LOGIN_UNDECIDED -> Rule.repeated(FindingKind.LOGINS_FAILING);

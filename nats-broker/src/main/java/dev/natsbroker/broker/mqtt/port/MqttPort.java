@@ -13,6 +13,7 @@ import dev.natsbroker.broker.server.service.ClientAddresses;
 import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ClientListener;
 import dev.natsbroker.broker.transport.TlsSetup;
@@ -63,7 +64,9 @@ final class MqttPort implements Part.Running {
                     mqtt::newConnection,
                     tls,
                     false,
-                    server.environment().interceptors().channels());
+                    server.environment().interceptors().channels(),
+                    AcceptGuard.Kind.MQTT,
+                    server.log());
         } catch (BindFailedException e) {
             throw BindFailedException.of("Unable to listen for MQTT connections", options.host(), port, e);
         }

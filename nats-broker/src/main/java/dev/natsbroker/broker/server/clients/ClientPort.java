@@ -5,6 +5,7 @@ import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.ClientListener;
 import dev.natsbroker.broker.transport.TlsSetup;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,9 @@ public record ClientPort(ClientListener listener) implements Service {
                 (loop, address, web) -> new ClientConnection(server.view().clients(), loop, address, web),
                 tls,
                 listen.proxyProtocol(),
-                server.environment().interceptors().channels()));
+                server.environment().interceptors().channels(),
+                AcceptGuard.Kind.CLIENT,
+                server.log()));
     }
 
     @Override
