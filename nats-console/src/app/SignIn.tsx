@@ -2,6 +2,7 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import type { Session } from '../nats';
 import { Button, Checkbox, ErrorNotice, Field, Form, Notice, Segmented, textOf } from '../ui';
+import { readCredentials } from './credentials-file';
 import { type Credentials, logIn } from './login';
 import logo from './logo.svg';
 import { accessToken } from './oidc';
@@ -92,12 +93,11 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
 async function credentialsOf(form: FormData): Promise<Credentials> {
   const file = form.get('file');
   if (file instanceof File) {
-    const text = await file.text();
-    const seed = /\bSU[A-Z2-7]{56}\b/.exec(text)?.[0];
+    const { jwt, seed } = readCredentials(new Uint8Array(await file.arrayBuffer()));
     if (!seed) {
       throw new Error(`${file.name} has no user seed. Choose a .creds file or an NKey seed.`);
     }
-    return text.includes('NATS USER JWT') ? { creds: text } : { seed };
+    return jwt ? { jwt, seed } : { seed };
   }
   return form.has('token')
     ? { token: textOf(form, 'token').trim() }

@@ -1,13 +1,13 @@
 import {
   type Authenticator,
-  credsAuthenticator,
+  jwtAuthenticator,
   nkeyAuthenticator,
   tokenAuthenticator,
   usernamePasswordAuthenticator,
 } from '@nats-io/nats-core';
 import { openSession, type Session } from '../nats';
 
-export type Credentials = { user: string; password: string } | { token: string } | { creds: string } | { seed: string };
+export type Credentials = { user: string; password: string } | { token: string } | { jwt?: string; seed: string };
 
 export interface Login {
   credentials: Credentials;
@@ -44,9 +44,10 @@ export function takeLogin(): Login | undefined {
 }
 
 function authenticatorOf(credentials: Credentials): Authenticator | undefined {
-  const encoder = new TextEncoder();
-  if ('creds' in credentials) return credsAuthenticator(encoder.encode(`${credentials.creds}\n`));
-  if ('seed' in credentials) return nkeyAuthenticator(encoder.encode(credentials.seed));
+  if ('seed' in credentials) {
+    const seed = new TextEncoder().encode(credentials.seed);
+    return credentials.jwt ? jwtAuthenticator(credentials.jwt, seed) : nkeyAuthenticator(seed);
+  }
   if ('token' in credentials) return tokenAuthenticator(credentials.token);
   return credentials.user ? usernamePasswordAuthenticator(credentials.user, credentials.password) : undefined;
 }

@@ -105,6 +105,15 @@ class LoginsTest {
     }
 
     @Test
+    void shouldTakeACredentialsFileThatWindowsHasSaved() throws Exception {
+        User alice = KEYS.user(false);
+        String text = alice.credentials().replace(".eyJ", "\n.eyJ").replace("\n", "\r\n");
+        Path file = Files.writeString(folder.resolve("windows.creds"), text, StandardCharsets.UTF_16);
+
+        assertThat(login(server(), "nats.credentials-file=file:" + file)).isEqualTo(alice.key());
+    }
+
+    @Test
     void shouldTakeAJwtWithItsSeed() throws Exception {
         User alice = KEYS.user(false);
 

@@ -5,7 +5,6 @@ import io.nats.client.AuthHandler;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -243,25 +242,24 @@ final class NatsOptionsMapper {
     private @Nullable AuthHandler authHandler() {
         String credentials = details.getCredentials();
         if (credentials != null) {
-            requireCredentials(credentials);
-            return Nats.staticCredentials(credentials.getBytes(StandardCharsets.UTF_8));
+            String token = CredentialsText.jwtIn(credentials).orElseThrow(() -> credentialsWithout("a JWT"));
+            String key = CredentialsText.seedIn(credentials).orElseThrow(() -> credentialsWithout("a user's seed"));
+            return Nats.staticCredentials(token.toCharArray(), key.toCharArray());
         }
         String seed = details.getNkeySeed();
         String jwt = details.getJwt();
         if (seed == null) {
             return jwt == null ? null : new BearerAuthHandler(new RenewedToken(connection, jwt, details::getJwt));
         }
-        return new NkeyAuthHandler(seed, jwt);
+        return new NkeyAuthHandler(CredentialsText.seedIn(seed).orElse(seed), jwt);
     }
 
-    private static void requireCredentials(String credentials) {
-        if (!credentials.contains("BEGIN NATS USER JWT")) {
-            throw new InvalidNatsPropertiesException(
-                    "credentials",
-                    "a string without a JWT",
-                    "must be the contents of a credentials file, such as 'nsc generate creds' prints",
-                    null);
-        }
+    private static InvalidNatsPropertiesException credentialsWithout(String part) {
+        return new InvalidNatsPropertiesException(
+                "credentials",
+                "a string without " + part,
+                "must be the contents of a credentials file, such as 'nsc generate creds' prints",
+                null);
     }
 
     private void mapSsl(Options.Builder options) {

@@ -2,7 +2,6 @@ package dev.natsbroker.autoconfigure.client;
 
 import io.nats.client.Options;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -63,7 +62,7 @@ public class PropertiesNatsConnectionDetails implements NatsConnectionDetails {
             return properties.getCredentials();
         }
         try {
-            return file.getContentAsString(StandardCharsets.UTF_8);
+            return CredentialsText.of(file.getContentAsByteArray());
         } catch (IOException e) {
             throw new InvalidNatsPropertiesException(
                     "credentials-file", file.toString(), "it cannot be read: " + e.getMessage(), e);

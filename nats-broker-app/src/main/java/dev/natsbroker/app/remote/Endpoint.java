@@ -1,13 +1,12 @@
 package dev.natsbroker.app.remote;
 
+import dev.natsbroker.broker.auth.CredentialsFile;
 import dev.natsbroker.broker.jetstream.model.Names;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -78,22 +78,25 @@ public final class Endpoint {
             authenticate(options);
             encrypt(options);
             return Nats.connect(options.build());
+        } catch (EndpointException e) {
+            throw e;
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new EndpointException("cannot connect to " + flag + ": " + e);
         }
     }
 
-    private void authenticate(Options.Builder options) throws IOException {
-        String creds = contentOf("creds");
-        String seed = contentOf("nkey");
+    private void authenticate(Options.Builder options) {
+        CredentialsFile creds = read("creds", CredentialsFile::parse);
+        String seed = read("nkey", CredentialsFile::seedIn);
         if (creds != null) {
-            options.authHandler(Nats.staticCredentials(creds.getBytes(StandardCharsets.UTF_8)));
+            options.authHandler(Nats.staticCredentials(
+                    creds.jwt().toCharArray(), creds.seed().toCharArray()));
         } else if (seed != null) {
-            options.authHandler(Nats.staticCredentials(null, seed.strip().toCharArray()));
+            options.authHandler(Nats.staticCredentials(null, seed.toCharArray()));
         }
     }
 
-    private void encrypt(Options.Builder options) throws IOException, GeneralSecurityException {
+    private void encrypt(Options.Builder options) throws GeneralSecurityException, IOException {
         if (urls.stream().anyMatch(url -> url.startsWith("tls:"))
                 || flags.keySet().stream().anyMatch(name -> name.startsWith(flag + "-tls"))) {
             options.sslContext(
@@ -104,9 +107,19 @@ public final class Endpoint {
         }
     }
 
-    private @Nullable String contentOf(String option) throws IOException {
+    private @Nullable String contentOf(String option) {
+        return read(option, Function.identity());
+    }
+
+    private <T> @Nullable T read(String option, Function<String, T> parser) {
         String file = option(option);
-        return file == null ? null : Files.readString(Path.of(file));
+        try {
+            return file == null ? null : parser.apply(CredentialsFile.textOf(Path.of(file)));
+        } catch (IOException e) {
+            throw new EndpointException(flag + '-' + option + ' ' + file + " cannot be read: " + e);
+        } catch (IllegalArgumentException e) {
+            throw new EndpointException(flag + '-' + option + ' ' + file + ' ' + e.getMessage());
+        }
     }
 
     private @Nullable String option(String name) {

@@ -10,7 +10,6 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.transport.TlsDialer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +78,7 @@ final class LeafRemotes {
             return null;
         }
         try {
-            return CredentialsFile.parse(Files.readString(file));
+            return CredentialsFile.parse(CredentialsFile.textOf(file));
         } catch (IOException | IllegalArgumentException e) {
             String problem = "leafnodes credentials " + file + " cannot be used: " + e.getMessage();
             if (present == null) {
