@@ -109,6 +109,27 @@ groups:
         annotations:
           summary: Mirrors or sources on {{ $labels.instance }} fail or lag
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsMessagesMissed
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_missed|source_missed"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Streams on {{ $labels.instance }} remove messages that were not processed or copied
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsJobsLeft
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_gave_up|jobs_unclaimed"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Streams on {{ $labels.instance }} have messages that were given up, or that no consumer takes
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsSilenceUnknown
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="silence_unknown"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Metadata on {{ $labels.instance }} silences a kind of finding that does not apply
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsConsumerFailing
         expr: sum without (severity) (nats_broker_findings{job="nats",kind="consumer_failing"}) > 0
         for: 5m

@@ -163,6 +163,35 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsSourceBehind"}', value: 2}]
+  - name: MessagesMissed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_missed",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="source_missed",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsMessagesMissed"}', value: 2}]
+  - name: JobsLeft
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_gave_up",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="jobs_unclaimed",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsJobsLeft"}', value: 2}]
+  - name: SilenceUnknown
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="silence_unknown",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsSilenceUnknown"}', value: 1}]
   - name: ConsumerFailing
     interval: 1m
     input_series:

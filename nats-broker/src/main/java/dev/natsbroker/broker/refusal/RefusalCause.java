@@ -117,6 +117,14 @@ public enum RefusalCause {
             "Let the publisher read the current state and try again."),
     SCHEDULE_FAILED("has failed to publish {scheduled message}", "Make room in the stream, or correct the schedule."),
 
+    // ---- consumers ----
+    MESSAGE_MISSED(
+            "has missed {message} that a limit removed",
+            "Raise the limit of the stream, or make its consumers and mirrors keep up."),
+    MESSAGE_GIVEN_UP(
+            "has given up on {message} without a dead letter",
+            "Find the error in the application's log, and give the consumer a dead letter subject."),
+
     // ---- requests to the server ----
     REQUEST_DECLINED(
             "has declined {request} for something that does not exist, or exists already",
@@ -134,6 +142,9 @@ public enum RefusalCause {
     // ---- MQTT ----
     MQTT_LIMIT(
             "has refused {MQTT operation} at a limit", "Raise the limit that the error names, or end unused sessions."),
+    MQTT_QUEUE_FULL(
+            "has dropped {message} from the queue of an MQTT session",
+            "End the sessions of devices that will not return, or raise the limit of their queues."),
     MQTT_STORE_FAILED(
             "has failed to store {MQTT operation}", "Check that JetStream is available to the account and has space."),
     MQTT_MESSAGE_EXPIRED(

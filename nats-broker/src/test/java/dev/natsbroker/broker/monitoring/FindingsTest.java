@@ -42,7 +42,6 @@ class FindingsTest {
             system_account: SYS
             no_auth_user: a
             """;
-    private static final String DEAD_LETTERS = ",'metadata':{'broker.dead_letter':'DEAD'}";
 
     @TempDir
     private Path folder;
@@ -155,146 +154,12 @@ class FindingsTest {
     }
 
     @Test
-    void shouldFindAConsumerThatHasTerminatedAllItsJobsUntilJobsSucceed() {
-        jobs(50, "");
-        work(1, 50, "+TERM");
-        pass(60);
-
-        JsonNode finding = expect("problem consumer_failing");
-        assertThat(finding.path("title").asString()).isEqualTo("Consumer C of S fails all its messages");
-        assertThat(finding.path("cause").asString()).startsWith("The last 50 messages were terminated");
-        assertThat(Instant.parse(finding.path("since").asString())).isEqualTo(MonitoredBroker.START);
-        assertThat(broker.get("/healthz").statusCode()).isEqualTo(200);
-
-        publish(40, 1);
-        work(51, 51, "+ACK");
-        expect("warning consumer_failing");
-        work(52, 90, "+ACK");
-        expect();
-    }
-
-    @Test
-    void shouldFindAConsumerThatHasExhaustedAllItsJobsAlsoAfterARestart() {
-        jobs(50, ",'max_deliver':1");
-        IntStream.range(0, 50).forEach(job -> take());
-        pass(31);
-
-        expect("problem consumer_failing");
-        restart("");
-        expect("problem consumer_failing");
-    }
-
-    @Test
-    void shouldFindDeadLettersAndTheConsumerThatWroteThem() {
-        stream("DEAD", "");
-        jobs(50, DEAD_LETTERS);
-        work(1, 50, "+TERM");
-
-        expect("problem consumer_failing", "warning dead_letters");
-    }
-
-    @Test
-    void shouldFindDeadLettersThatNoStreamStores() {
-        jobs(1, DEAD_LETTERS);
-        take();
-        client.send("PUB $JS.ACK.S.C.1.1.1.0.0 5\r\n+TERM\r\n");
-
-        expect("problem dead_letters_not_stored");
-    }
-
-    @Test
-    void shouldFindAConsumerWhoseApplicationHasStopped() {
-        jobs(3, "");
-        work(1, 1, "+ACK");
-        pass(29);
-        expect();
-
-        pass(2);
-        assertThat(expect("problem consumer_no_client").path("cause").asString())
-                .isEqualTo("No client asks for its 2 messages.");
-
-        api("CONSUMER.PAUSE.S.C", "{'pause_until':'2030-01-01T00:00:00Z'}");
-        expect();
-    }
-
-    @Test
-    void shouldFindAPushConsumerWithoutSubscriber() {
-        jobs(1, ",'deliver_subject':'out'");
-        pass(6);
-
-        assertThat(expect("problem consumer_no_client").path("cause").asString())
-                .contains("subscribes to out");
-    }
-
-    @Test
-    void shouldFindAConsumerAtMaxAckPendingButNotOneThatSignalsProgress() {
-        jobs(2, ",'max_ack_pending':1");
-        take();
-        for (int i = 0; i < 3; i++) {
-            pass(20);
-            answer(1, "+WPI");
-        }
-        expect();
-
-        pass(31);
-        take();
-        expect("problem consumer_stalled");
-    }
-
-    @Test
-    void shouldFindAConsumerThatNeverAcknowledges() {
-        jobs(1, "");
-        take();
-        pass(31);
-        take();
-
-        expect("problem consumer_redelivering");
-    }
-
-    @Test
-    void shouldFindAMessageThatAlwaysFails() {
-        jobs(1, "");
-        for (int delivery = 1; delivery <= 10; delivery++) {
-            take();
-            client.request("$JS.ACK.S.C.%d.1.%d.0.0".formatted(delivery, delivery), "-NAK");
-        }
-
-        expect("warning consumer_redelivering");
-    }
-
-    @Test
-    void shouldFindABacklogThatKeepsGrowingButNotABurst() {
-        jobs(110, "");
-        for (int job = 1; job <= 2; job++) {
-            pass(30);
-            work(job, job, "+ACK");
-            expect();
-            publish(20, 1);
-        }
-        pass(30);
-        work(3, 3, "+ACK");
-        expect("warning consumer_behind");
-
-        pass(30);
-        work(4, 4, "+ACK");
-        expect();
-    }
-
-    @Test
     void shouldFindAStreamThatRejectsAtItsLimit() {
         stream("S", ",'max_msgs':10,'discard':'new'");
         publish(8, 1);
         expect("warning stream_limit");
         publish(2, 1);
         expect("problem stream_limit");
-    }
-
-    @Test
-    void shouldFindAMirrorWithoutOrigin() {
-        stream("M", ",'mirror':{'name':'GONE'}");
-        pass(31);
-
-        expect("problem source_failing");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.json.GoJson;
@@ -133,6 +134,7 @@ final class AckTracker {
         if (sequence >= context.cursor.position() && !context.config().flowControl() || policy == AckPolicy.NONE) {
             return false;
         }
+        context.misses.acknowledged(policy == AckPolicy.EXPLICIT ? sequence : 0, sequence);
         if (policy == AckPolicy.EXPLICIT) {
             return acknowledgeOne(sequence, hasSucceeded);
         } else if (!isOwn) {
@@ -165,6 +167,7 @@ final class AckTracker {
     private boolean acknowledgeTracked(long from, long to) {
         boolean answer = true;
         long end = Math.min(to, context.cursor.position() - 1);
+        context.misses.acknowledged(from, end);
         long start = pending.exhaustedCount() > 0 ? from : Math.max(from, firstPending());
         for (long sequence = start; sequence <= end; sequence++) {
             if (pending.find(sequence) != PendingMessages.NONE) {
@@ -192,6 +195,8 @@ final class AckTracker {
         if (hasSucceeded && pending.isPending(entry)) {
             sample(entry);
             context.progress.succeeded();
+        } else if (!pending.isPending(entry)) {
+            context.misses.exhaustedAcknowledged();
         }
         boolean releases = context.releasesStored(sequence);
         context.settle(entry);
@@ -216,6 +221,7 @@ final class AckTracker {
     /** Acknowledges everything up to a message: the one acked under policy {@code all}, or the last one before a flow control reply. */
     void acknowledgeAll(long sequence, long consumerSequence) {
         long[] done = context.isKeptByLimits() ? NOTHING : pendingUpTo(sequence);
+        context.misses.acknowledged(0, sequence);
         state.ackAll(sequence, consumerSequence);
         hasAcked = true;
         for (long each : done) {
@@ -316,13 +322,14 @@ final class AckTracker {
     }
 
     /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed, unless the consumer has a copy. */
-    void purged(long toSequence) {
+    void purged(long toSequence, MissCause cause) {
         for (int entry = pending.limit() - 1; entry >= 0; entry--) {
             if (entry < pending.limit()
                     && pending.isUsed(entry)
                     && pending.sequence(entry) <= toSequence
                     && !context.store.has(pending.sequence(entry))
                     && state.kept(pending.sequence(entry)) == null) {
+                context.misses.addTracked(entry, cause);
                 context.drop(entry, "it was purged");
             }
         }

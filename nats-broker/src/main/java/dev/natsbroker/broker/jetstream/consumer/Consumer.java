@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -95,7 +96,7 @@ public final class Consumer implements StreamListener {
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
-        this.progress = new ProgressReader(context, requests, push, pendingCount, pause, extensions);
+        this.progress = new ProgressReader(context, requests, push, pendingCount, pause, redelivery, extensions);
     }
 
     /** Sets the start position of a new consumer according to its deliver policy, and logs it. */
@@ -176,6 +177,7 @@ public final class Consumer implements StreamListener {
     /** Logs pending state changes and returns the journal position after them. A response that exposes the state waits until that is durable. */
     public long position() {
         if (context.isOpen) {
+            context.misses.log();
             state.log(consumerStore);
         }
         return consumerStore.position();
@@ -290,14 +292,26 @@ public final class Consumer implements StreamListener {
     }
 
     @Override
-    public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
+    public void removed(
+            long sequence,
+            byte[] subject,
+            int subjectOffset,
+            int subjectLength,
+            long bytes,
+            @Nullable MissCause cause) {
         if (context.filter().matches(subject, subjectOffset, subjectLength)) {
+            if (context.cursor.isAhead(sequence) && cause != null && !state.isExcluded(sequence)) {
+                context.misses.add(cause, 1);
+            }
             pendingCount.removed(sequence);
             context.cursor.forget(sequence);
             extensions.removed(sequence, bytes);
         }
         int entry = state.pending().find(sequence);
         if (entry != PendingMessages.NONE && state.kept(sequence) == null) {
+            if (cause != null) {
+                context.misses.addTracked(entry, cause);
+            }
             redelivery.gone(entry);
             acks.removed();
             schedule();
@@ -310,12 +324,18 @@ public final class Consumer implements StreamListener {
     }
 
     @Override
-    public void purged(byte[] filter, long fromSequence, long toSequence, long first) {
+    public void purgeBegins() {
+        pendingCount.value(); // what the count loses in the purge is what was missed
+    }
+
+    @Override
+    public void purged(byte[] filter, long fromSequence, long toSequence, long first, MissCause cause) {
         if (!context.isOpen || !context.filter().overlaps(filter)) {
             return;
         }
         int before = state.pending().pendingCount();
-        acks.purged(toSequence);
+        long undelivered = pendingCount.value();
+        acks.purged(toSequence, cause);
         long next = new StartPosition(context).afterPurge(filter, first);
         state.raiseFloor(next);
         if (state.pending().pendingCount() < before) {
@@ -325,6 +345,7 @@ public final class Consumer implements StreamListener {
         context.cursor.raise(next);
         extensions.purged();
         pendingCount.recount();
+        context.misses.add(cause, undelivered - pendingCount.value());
         schedule();
     }
 
@@ -452,6 +473,7 @@ public final class Consumer implements StreamListener {
     /** Deletes the consumer and its stored state, and notifies waiting clients. */
     public void delete() {
         if (context.isOpen) {
+            context.misses.log();
             state.log(consumerStore);
             consumerStore.delete(); // first: if it fails, the consumer is still there
             deleted();
@@ -471,9 +493,11 @@ public final class Consumer implements StreamListener {
             return;
         }
         if (!consumerStore.hasFailed()) {
+            context.misses.log();
             state.log(consumerStore);
             answers.answer();
         }
+        context.misses.report();
         context.isOpen = false;
         interests.unsubscribe();
         context.stream.removeListener(this);

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
@@ -42,6 +43,7 @@ final class ConsumerContext {
     final RandomGenerator random;
     final Nuid nuid;
     final ProgressTracker progress;
+    final Misses misses;
 
     /** Whether the stream reports each matching message that it stores, and no others. */
     boolean isIndexed;
@@ -55,7 +57,7 @@ final class ConsumerContext {
     private long reportedKeptBytes;
     private final StoredMessage stored = new StoredMessage();
 
-    @SuppressWarnings("this-escape") // the cursor only keeps the reference
+    @SuppressWarnings("this-escape") // the cursor and the misses use no more than what is set before them
     ConsumerContext(
             Stream stream, String name, ConsumerConfig config, ConsumerState state, ConsumerStore consumerStore) {
         this.consumerStore = consumerStore;
@@ -72,6 +74,7 @@ final class ConsumerContext {
         this.random = stream.services().random();
         this.nuid = new Nuid(random);
         this.progress = new ProgressTracker(clock, state);
+        this.misses = new Misses(this);
         this.config = config;
         this.maxAckPending = ParallelKeys.maxAckPendingOf(config);
         this.filter = stream.filters().filterOf(config.filters());
@@ -181,6 +184,7 @@ final class ConsumerContext {
 
     /** Stops delivering a message that stays unacknowledged. If it was redriven, its dead letter stays too. */
     void exhaust(int entry) {
+        misses.addTracked(entry, MissCause.MAX_DELIVER);
         long sequence = state.pending().sequence(entry);
         if (state.kept(sequence) == null || isCopyOfStored(sequence)) {
             state.exhaust(entry);
@@ -271,8 +275,12 @@ final class ConsumerContext {
 
     /** Counts and logs what the consumer has refused or dropped; {@code text} follows its name. */
     void refused(Level level, RefusalCause cause, String text) {
+        refused(level, cause, text, 1);
+    }
+
+    void refused(Level level, RefusalCause cause, String text, long count) {
         Refusal refusal = cause.of(logPrefix() + text).in(host.account()).ofConsumer(streamName, name);
-        stream.services().log().refused(level, refusal);
+        stream.services().log().refused(level, refusal.times(count));
     }
 
     private String logPrefix() {

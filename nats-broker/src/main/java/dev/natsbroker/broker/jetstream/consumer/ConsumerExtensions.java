@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
@@ -132,6 +133,9 @@ final class ConsumerExtensions {
                 || !expectDeadLetterOf(sequence)) {
             return false;
         }
+        if (!pending.isPending(entry)) {
+            context.misses.exhaustedAcknowledged();
+        }
         context.state.ack(entry);
         return true;
     }
@@ -143,7 +147,7 @@ final class ConsumerExtensions {
             return;
         }
         if (context.isCopyOfStored(sequence)) {
-            endKept(entry, "it was deleted");
+            endKept(entry, MissCause.DELETE);
             context.state.log(context.consumerStore);
         } else if (!context.state.pending().isPending(entry)
                 && context.stream.config().retention() == RetentionPolicy.WORK_QUEUE
@@ -157,7 +161,7 @@ final class ConsumerExtensions {
         if (!context.isOpen || context.state.kept(sequence) == null) {
             return false;
         }
-        endKept(context.state.pending().find(sequence), "it was deleted");
+        endKept(context.state.pending().find(sequence), MissCause.DELETE);
         context.state.log(context.consumerStore);
         return true;
     }
@@ -175,20 +179,22 @@ final class ConsumerExtensions {
             if (entry < pending.limit() && pending.isUsed(entry) && pending.sequence(entry) < belowSequence) {
                 KeptMessage kept = context.state.kept(pending.sequence(entry));
                 if (kept != null && purged.matches(kept.bytes(), 0, kept.subjectLength())) {
-                    endKept(entry, "it was purged");
+                    endKept(entry, MissCause.PURGE);
                 }
             }
         }
         context.state.log(context.consumerStore);
     }
 
-    private void endKept(int entry, String why) {
+    private void endKept(int entry, MissCause cause) {
+        String why = cause == MissCause.PURGE ? "it was purged" : "it was deleted";
         PendingMessages pending = context.state.pending();
         KeptMessage kept = context.state.kept(pending.sequence(entry));
         if (kept != null && kept.deadLetter() != null && !pending.isDead(entry)) {
             context.warn(
                     "gives up redriven message " + pending.sequence(entry) + ": " + why + ". Its dead letter stays");
         }
+        context.misses.addTracked(entry, cause);
         context.drop(entry, why);
         schedule.run();
     }

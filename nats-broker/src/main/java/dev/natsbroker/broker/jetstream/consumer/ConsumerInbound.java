@@ -67,10 +67,13 @@ final class ConsumerInbound {
     }
 
     private void requestNext(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
-        if (context.isOpen
-                && replyLength > 0
-                && requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
+        if (!context.isOpen || replyLength == 0) {
+            return;
+        }
+        if (requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
             schedule.run();
+        } else {
+            context.progress.clientSeen(context.clock.nanoTime()); // no round sees a request that is answered at once
         }
     }
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param withoutClient for how long no client has subscribed, pulled or acknowledged
  * @param withoutAck for how long deliveries have waited without any ack or sign of progress
  * @param growing for how long its backlog has grown; null if it does not
- * @param oldestDeliveries how often the oldest message that awaits its ack was delivered; 0 without one
+ * @param oldestDeliveries how often the oldest message that awaits its ack, and no retry, was delivered; 0 without one
+ * @param exhausted how many messages have used all their deliveries, and are still in the stream
  * @param drops what the limits of an MQTT session have dropped; null if nothing
  */
 public record ConsumerProgress(
@@ -17,8 +18,31 @@ public record ConsumerProgress(
         Duration withoutAck,
         @Nullable Duration growing,
         int oldestDeliveries,
+        int exhausted,
+        Retries retries,
+        Runs runs,
         Failures failures,
         @Nullable Drops drops) {
+
+    /**
+     * The retries that clients have asked for by a NAK with a delay.
+     *
+     * @param waiting how many messages wait for the end of their delay
+     * @param sinceLastDue the time since a delay last ended; null if none has
+     */
+    public record Retries(int waiting, @Nullable Duration sinceLastDue) {}
+
+    /**
+     * How its clients come and go. A run lasts until no client is seen for half a minute.
+     *
+     * @param last the length of the current or last run; null if there was none
+     * @param hasDrained whether all messages were delivered at some time in that run
+     * @param pause the longest pause between runs, if these are shorter than their pauses, as those of a batch job are; otherwise null
+     */
+    public record Runs(
+            @Nullable Duration last,
+            boolean hasDrained,
+            @Nullable Duration pause) {}
 
     /**
      * The messages that the queue of an MQTT session has dropped.

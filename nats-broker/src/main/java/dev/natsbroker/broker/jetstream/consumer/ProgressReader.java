@@ -1,11 +1,13 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.MissedMessages;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import java.time.Instant;
+import java.util.List;
 
 /** Reads a consumer's state: for its info, and for its {@link ProgressTracker} around each round and when monitoring asks. Used on the lane. */
 record ProgressReader(
@@ -14,6 +16,7 @@ record ProgressReader(
         PushDelivery push,
         PendingCount pendingCount,
         Pause pause,
+        Redelivery redelivery,
         ConsumerExtensions extensions) {
 
     /** Returns the time of the round. */
@@ -31,6 +34,9 @@ record ProgressReader(
 
     void endRound(long now) {
         observe(now);
+        if (pendingCount.value() == 0) {
+            context.progress.drained();
+        }
         if (context.progress.isSampleDue(now)) {
             context.progress.sample(now, backlog());
         }
@@ -39,16 +45,15 @@ record ProgressReader(
     ConsumerProgress read() {
         long now = context.clock.nanoTime();
         endRound(now);
-        PendingMessages pending = context.state.pending();
-        int oldest = pending.first();
-        boolean awaitsAck = oldest != PendingMessages.NONE && pending.awaitsAck(oldest);
-        return context.progress.figures(now, backlog(), awaitsAck ? pending.deliveries(oldest) : 0, extensions.drops());
+        return context.progress.figures(
+                now, backlog(), context.state.pending(), redelivery.delayedCount(), extensions.drops());
     }
 
     ConsumerInfo info(ConsumerConfig shown, Instant created, PriorityGroup group) {
         ConsumerState state = context.state;
         ConsumerProgress.Drops drops = extensions.drops();
         PendingMessages pending = state.pending();
+        List<MissedMessages> missed = MissedMessages.of(context.misses.counts());
         boolean isPush = context.config().isPush();
         long pauseLeft = pause.remainingNanos();
         return new ConsumerInfo(
@@ -73,7 +78,9 @@ record ProgressReader(
                 extensions.heldCount(),
                 extensions.exhaustedCount(),
                 extensions.deadLetterError(),
-                drops == null ? 0 : drops.count());
+                drops == null ? 0 : drops.count(),
+                MissedMessages.totalOf(missed),
+                missed);
     }
 
     private long backlog() {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,10 +22,17 @@ final class ProgressTracker {
     /** One increase may be a burst. */
     private static final int INCREASES_OF_A_TREND = 2;
 
+    /** Shorter silences are normal between two fetches. */
+    private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(30);
+
     private final BrokerClock clock;
 
     private boolean hasClient;
     private long clientSeenAt;
+    private long runsSince = NEVER;
+    private boolean hasDrained;
+    private long pauseNanos;
+    private long retryDueAt = NEVER;
     private long awaitsAckSince = NEVER;
 
     private long sampledAt;
@@ -52,9 +60,32 @@ final class ProgressTracker {
     /** Notes whether a client subscribes or has a pull request open. */
     void client(long now, boolean isThere) {
         if (hasClient || isThere) {
-            clientSeenAt = now;
+            clientSeen(now);
         }
         hasClient = isThere;
+    }
+
+    /** A client is there at this moment. */
+    void clientSeen(long now) {
+        long absence = now - clientSeenAt;
+        if (runsSince == NEVER || (!hasClient && absence > PAUSE_NANOS_MIN)) {
+            boolean isBatchJob = runsSince != NEVER && clientSeenAt - runsSince < absence;
+            pauseNanos = isBatchJob ? Math.max(pauseNanos, absence) : 0;
+            runsSince = now;
+            hasDrained = false;
+            increases = isBatchJob ? 0 : increases; // a backlog is meant to grow between runs
+        }
+        clientSeenAt = now;
+    }
+
+    /** Nothing is left to deliver for the first time. */
+    void drained() {
+        hasDrained = true;
+    }
+
+    /** The delay of a NAK has ended. */
+    void retryDue() {
+        retryDueAt = clock.nanoTime();
     }
 
     /** Notes whether any delivery waits for its ack. */
@@ -68,7 +99,7 @@ final class ProgressTracker {
 
     /** A client has acknowledged a message, or has said that it still works on one. */
     void clientWorks(long now) {
-        clientSeenAt = now;
+        clientSeen(now);
         awaitsAckSince = now;
     }
 
@@ -104,13 +135,20 @@ final class ProgressTracker {
         outcomeCount = Math.min(Long.SIZE, outcomeCount + 1);
     }
 
-    ConsumerProgress figures(long now, long backlog, int oldestDeliveries, ConsumerProgress.@Nullable Drops drops) {
+    ConsumerProgress figures(
+            long now, long backlog, PendingMessages pending, int delayed, ConsumerProgress.@Nullable Drops drops) {
         boolean grows = increases >= INCREASES_OF_A_TREND && backlog >= sampledBacklog - BATCH;
         return new ConsumerProgress(
                 Duration.ofNanos(now - clientSeenAt),
                 Objects.requireNonNullElse(elapsed(awaitsAckSince, now), Duration.ZERO),
                 grows ? elapsed(growsSince, now) : null,
-                oldestDeliveries,
+                oldestDeliveries(pending),
+                pending.exhaustedCount(),
+                new ConsumerProgress.Retries(delayed, elapsed(retryDueAt, now)),
+                new ConsumerProgress.Runs(
+                        elapsed(runsSince, clientSeenAt),
+                        hasDrained,
+                        pauseNanos == 0 ? null : Duration.ofNanos(pauseNanos)),
                 new ConsumerProgress.Failures(
                         failuresInRow,
                         Long.bitCount(outcomes),
@@ -118,6 +156,15 @@ final class ProgressTracker {
                         failuresInRow == 0 ? null : elapsed(failsSince, now),
                         elapsed(failedAt, now)),
                 drops);
+    }
+
+    private static int oldestDeliveries(PendingMessages pending) {
+        for (int entry = pending.first(); entry != PendingMessages.NONE; entry = pending.next(entry)) {
+            if (pending.awaitsAck(entry) && !pending.isDelayed(entry)) {
+                return pending.deliveries(entry);
+            }
+        }
+        return 0;
     }
 
     private static @Nullable Duration elapsed(long since, long now) {

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +26,14 @@ final class QueueDrops {
         limit = exceeded;
         droppedAt = context.clock.nanoTime();
         context.stream.services().queueDrops().increment();
-        if (++count == 1 || droppedAt - loggedAt >= LOG_NANOS) {
-            loggedAt = droppedAt;
-            String owner = context.config().description();
-            context.warn("drops the oldest messages" + (owner.isEmpty() ? "" : " of " + Subjects.quote(owner)) + " at "
-                    + limit + " (" + count + " so far): raise it, or end the session");
-        }
+        boolean isLogged = ++count == 1 || droppedAt - loggedAt >= LOG_NANOS;
+        loggedAt = isLogged ? droppedAt : loggedAt;
+        String owner = context.config().description();
+        context.refused(
+                isLogged ? Level.WARN : Level.DEBUG,
+                RefusalCause.MQTT_QUEUE_FULL,
+                "drops the oldest messages" + (owner.isEmpty() ? "" : " of " + Subjects.quote(owner)) + " at " + limit
+                        + " (" + count + " so far): raise it, or end the session");
     }
 
     ConsumerProgress.@Nullable Drops figures() {

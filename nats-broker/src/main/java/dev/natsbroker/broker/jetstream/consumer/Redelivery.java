@@ -60,6 +60,18 @@ final class Redelivery {
         }
     }
 
+    /** The number of messages that wait for the end of a NAK's delay. */
+    int delayedCount() {
+        if (delayed.isEmpty()) {
+            return 0;
+        }
+        int count = 0; // the due times have stale entries
+        for (int entry = pending.first(); entry != PendingMessages.NONE; entry = pending.next(entry)) {
+            count += pending.isDelayed(entry) ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Applies a changed configuration. */
     void configured() {
         pending.waitLists(Math.max(1, context.config().backoffNanos().size()));
@@ -191,6 +203,7 @@ final class Redelivery {
         while (!delayed.isEmpty() && delayed.firstDue() <= now) {
             int entry = pending.find(delayed.firstSequence());
             if (isCurrent(entry)) {
+                context.progress.retryDue();
                 count = addExpired(count, entry);
             }
             delayed.removeFirst();

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param numExhausted how many messages a consumer with dead letters or order by key has given up and left in its stream
  * @param deadLetterError why dead letters are held; empty if no attempt has failed
  * @param numDropped how many messages the limits of an MQTT session have dropped since the consumer started on its present leader
+ * @param numMissed how many messages it was due since its creation, and will never acknowledge
+ * @param missed the same by cause
  */
 public record ConsumerInfo(
         @JsonName("stream_name") String stream,
@@ -54,10 +56,13 @@ public record ConsumerInfo(
         @OmitEmpty long numDeadLettersHeld,
         @OmitEmpty long numExhausted,
         @OmitEmpty String deadLetterError,
-        @OmitEmpty long numDropped) {
+        @OmitEmpty long numDropped,
+        @OmitEmpty long numMissed,
+        @OmitEmpty List<MissedMessages> missed) {
 
     public ConsumerInfo {
         priorityGroups = List.copyOf(priorityGroups);
+        missed = List.copyOf(missed);
     }
 
     /** Returns a copy without the configuration. */
@@ -83,6 +88,8 @@ public record ConsumerInfo(
                 numDeadLettersHeld,
                 numExhausted,
                 deadLetterError,
-                numDropped);
+                numDropped,
+                numMissed,
+                missed);
     }
 }

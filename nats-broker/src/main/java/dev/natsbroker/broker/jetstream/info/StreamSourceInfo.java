@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.ExternalStream;
 import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.json.Unsigned;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param error why copying has stopped
  * @param filterSubject the subject filter
  * @param subjectTransforms the filters with their subject transforms
+ * @param numMissed how many messages at most an unfiltered origin has removed while it was not connected, under the stream's present leader
+ * @param lastMissed when that was last noticed
  */
 public record StreamSourceInfo(
         String name,
@@ -28,7 +31,9 @@ public record StreamSourceInfo(
         long activeNanos,
         @OmitEmpty @Nullable ApiError error,
         @OmitEmpty String filterSubject,
-        @OmitEmpty List<SubjectTransformConfig> subjectTransforms) {
+        @OmitEmpty List<SubjectTransformConfig> subjectTransforms,
+        @OmitEmpty long numMissed,
+        @OmitEmpty @Nullable Instant lastMissed) {
 
     public StreamSourceInfo {
         subjectTransforms = List.copyOf(subjectTransforms);

@@ -71,6 +71,16 @@ final class BlockWriter {
         return true;
     }
 
+    /** Makes room for just one more entry, so that the next finds the block full again; false if it has thrice its usual size. */
+    boolean extendFor(int entryLength) {
+        int needed = end + BlockFormat.ENTRY_HEADER_BYTES + entryLength;
+        if (end > 3L * usualBytes || (needed + pageBytes > buffer.capacity() && !growFor(entryLength))) {
+            return false;
+        }
+        capacity = needed;
+        return true;
+    }
+
     /**
      * Appends the entries of a later block.
      *

@@ -73,6 +73,9 @@ final class Committer {
             throw new IllegalArgumentException("An entry of " + length
                     + " bytes does not fit into the journal: at most " + BlockFormat.ENTRY_BYTES_MAX);
         }
+        if (setup.listener().extendsFullBlock() && pendingBlock.extendFor(length)) {
+            return;
+        }
         try {
             if (!isBlocked()) {
                 place(hasSyncInterval());
@@ -216,6 +219,7 @@ final class Committer {
     }
 
     private void forceNow() {
+        setup.listener().beforeWrite();
         tryToPlace(hasSyncInterval());
         reportSpace();
         group.request();

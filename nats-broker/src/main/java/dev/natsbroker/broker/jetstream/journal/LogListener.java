@@ -14,6 +14,14 @@ public interface LogListener {
      */
     void failed(JournalFailedException failure);
 
+    /** The entries so far are about to be written, perhaps in the middle of a batch: the last chance to append what belongs to them. */
+    default void beforeWrite() {}
+
+    /** The block is full. Returns whether it should grow a little instead of ending, because entries are yet to follow that belong into it. */
+    default boolean extendsFullBlock() {
+        return false;
+    }
+
     /** The disk has become full, so that messages are rejected, or has space again. */
     default void full(boolean full) {}
 }

@@ -78,6 +78,11 @@ final class PendingBlock {
         return block.growFor(length);
     }
 
+    /** See {@link BlockWriter#extendFor}. */
+    boolean extendFor(int length) {
+        return block.extendFor(length);
+    }
+
     /** Adds an entry, which has to fit; returns the position after it. */
     long add(long asset, byte type, byte[] bytes, int offset, int length) {
         block.add(asset, type, bytes, offset, length);

@@ -25,6 +25,9 @@ public final class Extensions {
     public static final String MAX_MSGS_PER_SECOND = "broker.max_msgs_per_second";
     public static final String MAX_BYTES_PER_SECOND = "broker.max_bytes_per_second";
 
+    /** Followed by a kind of finding; the value is the reason. The findings check the kind, so that a release accepts those of the next. */
+    public static final String SILENCE = "broker.silence.";
+
     static final String IN_FORCE = "broker.in_force.";
 
     private static final String PREFIX = "broker.";
@@ -67,10 +70,26 @@ public final class Extensions {
 
     private static void requireKnown(Map<String, String> metadata, List<String> known) {
         for (String key : metadata.keySet()) {
-            if (key.startsWith(PREFIX) && !key.startsWith(IN_FORCE) && !known.contains(key)) {
-                throw rejection(key, "unknown key; allowed here are " + String.join(", ", known));
+            if (key.startsWith(SILENCE)) {
+                if (metadata.getOrDefault(key, "").isBlank()) {
+                    throw rejection(key, "the value must say why the finding is silenced");
+                }
+            } else if (key.startsWith(PREFIX) && !key.startsWith(IN_FORCE) && !known.contains(key)) {
+                throw rejection(
+                        key, "unknown key; allowed here are " + String.join(", ", known) + ", " + SILENCE + "<kind>");
             }
         }
+    }
+
+    /** The kinds of findings that the metadata silences, with the reasons. */
+    public static Map<String, String> silencesIn(Map<String, String> metadata) {
+        Map<String, String> silences = new TreeMap<>();
+        metadata.forEach((key, reason) -> {
+            if (key.startsWith(SILENCE)) {
+                silences.put(key.substring(SILENCE.length()), reason);
+            }
+        });
+        return silences;
     }
 
     /** The error for a request with this key. */

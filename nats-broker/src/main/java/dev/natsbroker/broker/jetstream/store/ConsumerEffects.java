@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
+import dev.natsbroker.broker.jetstream.model.MissCount;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -33,6 +35,7 @@ import java.util.UUID;
  *         19 EXCLUDED    sequence                                  stored again for another consumer, by release 0.3.0
  *         20 KEPT        sequence, time, 16 bytes,                 a copy of a pending message; the digest of its dead letter, or zeros;
  *                        three lengths, bytes                      those of subject, headers and all bytes
+ *         21 MISSED      cause, count, time, time                  the new total of a cause, its first and its last miss; since 0.5.0
  * </pre>
  */
 final class ConsumerEffects {
@@ -56,6 +59,7 @@ final class ConsumerEffects {
     static final int RECEIPT = 18;
     static final int EXCLUDED = 19;
     static final int KEPT = 20;
+    static final int MISSED = 21;
 
     /** Longer runs are split, so that damaged bytes cannot represent billions of messages. */
     static final int RUN_MAX = 1 << 16;
@@ -190,6 +194,21 @@ final class ConsumerEffects {
         int headersLength = (int) in.read();
         return new KeptMessage(
                 sequence, time, in.readBytes(), subjectLength, headersLength, digest.equals(NO_DIGEST) ? null : digest);
+    }
+
+    void missed(MissCount missed) {
+        record(MISSED, missed.cause().ordinal(), missed.count());
+        reserve(2 * Long.BYTES);
+        putTime(missed.firstNanos());
+        putTime(missed.lastNanos());
+    }
+
+    /** Reads what follows the cause of a MISSED record. */
+    static MissCount readMissed(long cause, Varints.Reader in) {
+        if (cause < 0 || cause >= MissCause.ALL.size()) {
+            throw new IllegalArgumentException("Unknown cause " + cause + " of missed messages");
+        }
+        return new MissCount(MissCause.ALL.get((int) cause), in.read(), in.readLong(), in.readLong());
     }
 
     byte[] toBytes() {

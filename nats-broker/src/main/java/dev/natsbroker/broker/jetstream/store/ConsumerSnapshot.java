@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import dev.natsbroker.broker.jetstream.model.MissCount;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,7 +15,7 @@ import java.util.zip.CRC32C;
  * each, sorted:  sequence - last one, consumer sequence (0: exhausted), deliveries   varints
  *                time, due                                                           8 bytes each
  * versions 2, 4:  time of the last delivery, of the last acknowledgement             8 bytes each
- * versions 3, 4:  records of {@link ConsumerEffects} for deferred messages and dead letters
+ * versions 3, 4:  records of {@link ConsumerEffects} for deferred messages, dead letters and missed messages
  * CRC-32C of all before                                                              4 bytes, high byte first
  * </pre>
  */
@@ -100,7 +102,7 @@ final class ConsumerSnapshot {
         }
     }
 
-    static byte[] write(ConsumerState state, boolean withTimes) {
+    static byte[] write(ConsumerState state, boolean withTimes, Collection<MissCount> missed) {
         PendingMessages pending = state.pending();
         int[] entries = sorted(pending);
         Writer writer = new Writer(entries.length);
@@ -121,13 +123,15 @@ final class ConsumerSnapshot {
         if (withTimes) {
             writer.times(state.lastDeliveryNanos(), state.lastAckNanos());
         }
-        if (state.isExtended()) {
-            writer.extension(extensionOf(state));
+        if (state.isExtended() || !missed.isEmpty()) {
+            ConsumerEffects records = state.isExtended() ? extensionOf(state) : new ConsumerEffects();
+            missed.forEach(records::missed);
+            writer.extension(records.toBytes());
         }
         return writer.toBytes();
     }
 
-    private static byte[] extensionOf(ConsumerState state) {
+    private static ConsumerEffects extensionOf(ConsumerState state) {
         ConsumerEffects records = new ConsumerEffects();
         records.record(ConsumerEffects.EXTENDED, 0);
         PendingMessages pending = state.pending();
@@ -137,7 +141,7 @@ final class ConsumerSnapshot {
             }
         }
         state.extended().writeTo(records, state.deliveredStream());
-        return records.toBytes();
+        return records;
     }
 
     /** The records may come from a client's archive, so they must not change what the rest has established. */
@@ -146,7 +150,8 @@ final class ConsumerSnapshot {
         while (in.hasMore()) {
             int kind = in.readByte();
             require(
-                    kind >= previous && (previous > 0 || kind == ConsumerEffects.EXTENDED),
+                    kind >= previous
+                            && (previous > 0 || kind == ConsumerEffects.EXTENDED || kind == ConsumerEffects.MISSED),
                     "its records are out of order");
             previous = kind;
             long sequence = in.read();
@@ -165,6 +170,7 @@ final class ConsumerSnapshot {
                     in.readLong();
                 }
                 case ConsumerEffects.KEPT -> ConsumerEffects.readKept(sequence, in);
+                case ConsumerEffects.MISSED -> ConsumerEffects.readMissed(sequence, in);
                 default -> require(false, "it has the record " + kind);
             }
         }

@@ -12,6 +12,11 @@ import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.FLOOR;
 import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.PROGRESS;
 import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.START;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
+import dev.natsbroker.broker.jetstream.model.MissCount;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerState implements DurableState {
     private final PendingMessages pending = new PendingMessages();
     private final ConsumerEffects effects = new ConsumerEffects();
+    private final Map<MissCause, MissCount> missed = new EnumMap<>(MissCause.class);
     private long deliveredConsumer;
     private long deliveredStream;
     private long floorConsumer;
@@ -134,6 +140,21 @@ public final class ConsumerState implements DurableState {
     /** Whether release 0.3.0 has stored this message again for another consumer, so that this one does not deliver it. */
     public boolean isExcluded(long sequence) {
         return deadLetters != null && deadLetters.isExcluded(sequence);
+    }
+
+    /** The messages that it has missed since it was created, by cause; callers must not modify them. */
+    public Collection<MissCount> missed() {
+        return missed.values();
+    }
+
+    /** Records the new total of a cause. Releases up to 0.4.0 cannot read the state from then on. */
+    public void missed(MissCount total) {
+        effects.missed(total);
+        applyMissed(total);
+    }
+
+    private void applyMissed(MissCount total) {
+        missed.put(total.cause(), total);
     }
 
     /** Starts or restarts at a stream sequence. */
@@ -293,6 +314,7 @@ public final class ConsumerState implements DurableState {
                 pendingEntryOf(sequence);
                 applyExtended().applyKept(ConsumerEffects.readKept(sequence, in));
             }
+            case ConsumerEffects.MISSED -> applyMissed(ConsumerEffects.readMissed(sequence, in));
             default -> throw new IllegalArgumentException("Unknown effect " + kind);
         }
     }
@@ -459,12 +481,12 @@ public final class ConsumerState implements DurableState {
 
     @Override
     public byte[] snapshot() {
-        return ConsumerSnapshot.write(this, false);
+        return ConsumerSnapshot.write(this, false, missed());
     }
 
     @Override
     public byte[] transferSnapshot() {
-        return ConsumerSnapshot.write(this, true);
+        return ConsumerSnapshot.write(this, true, missed());
     }
 
     @Override
@@ -482,6 +504,7 @@ public final class ConsumerState implements DurableState {
         effects.clear();
         read.fill(pending);
         deadLetters = null;
+        missed.clear();
         apply(read.extension, 0, read.extension.length);
     }
 }

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.json.JsonStruct;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.json.Unsigned;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,7 +14,8 @@ import java.util.TreeMap;
  * A consumer's state in the JSON format of nats-server's backups: the delivered sequences, the ack floor, the pending messages with their
  * timestamps, and the redelivery counts. An exhausted message appears only in the redelivery counts.
  *
- * @param brokerState the snapshot of an extended state in Base64, which replaces the other members
+ * @param brokerState the snapshot of an extended state in Base64, which replaces the other members. It lacks the counts of missed messages,
+ *     so that a cluster with an earlier release can restore it
  */
 public record ConsumerStateJson(
         Pair delivered,
@@ -51,7 +53,9 @@ public record ConsumerStateJson(
         ConsumerStateJson json = state.pending().deferredCount() > 0
                 ? at(state.floorConsumer(), state.floorStream(), state.floorConsumer(), state.floorStream())
                 : withPending(state);
-        String extended = state.isExtended() ? Base64.getEncoder().encodeToString(state.snapshot()) : "";
+        String extended = state.isExtended()
+                ? Base64.getEncoder().encodeToString(ConsumerSnapshot.write(state, false, List.of()))
+                : "";
         return new ConsumerStateJson(json.delivered, json.ackFloor, json.pending, json.redelivered, extended);
     }
 

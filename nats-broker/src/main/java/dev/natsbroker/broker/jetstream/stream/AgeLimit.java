@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -29,7 +30,7 @@ final class AgeLimit {
     /** Replaces the expired last message of a subject by a delete marker. */
     @FunctionalInterface
     interface MarkerWriter {
-        void replace(long expired, IncomingMessage marker);
+        void replace(long expired, MissCause cause, IncomingMessage marker);
     }
 
     /** The minimum interval between runs, so that a steady flow of messages expires in batches. */
@@ -196,8 +197,8 @@ final class AgeLimit {
         }
         long now = times.now();
         int left = expireByAge(now, work);
-        left = expireByDeadline(ahead, now, left);
-        left = expireByDeadline(ttls, now, left);
+        left = expireByDeadline(ahead, MissCause.MAX_AGE, now, left);
+        left = expireByDeadline(ttls, MissCause.MSG_TTL, now, left);
         usage.flush();
         if (left > 0 && !context.isClosed()) {
             arm(next());
@@ -244,26 +245,26 @@ final class AgeLimit {
             if (ttlOf(message) == MessageTtl.NEVER) {
                 ageFrom = message.sequence() + 1;
             } else {
-                expire();
+                expire(MissCause.MAX_AGE);
             }
         }
         return 0;
     }
 
-    private int expireByDeadline(TtlDeadlines deadlines, long now, int work) {
+    private int expireByDeadline(TtlDeadlines deadlines, MissCause cause, long now, int work) {
         for (int left = work; left > 0; left -= COST + listeners.removalCost()) {
             if (deadlines.next() > now) {
                 return left;
             }
             if (store.read(deadlines.poll(), message)) {
-                expire();
+                expire(cause);
             }
         }
         return 0;
     }
 
     /** Removes the message that {@link #message} points at. */
-    private void expire() {
+    private void expire(MissCause cause) {
         byte[] bytes = message.buffer();
         int start = message.subjectOffset();
         int length = message.subjectLength();
@@ -271,9 +272,9 @@ final class AgeLimit {
                 && store.countOf(bytes, start, length) == 1
                 && !isMarker(message);
         if (marks) {
-            leaveMarker(message.sequence(), Arrays.copyOfRange(bytes, start, start + length));
+            leaveMarker(message.sequence(), cause, Arrays.copyOfRange(bytes, start, start + length));
         } else {
-            store.remove(message.sequence(), false);
+            listeners.removeMessage(context, message.sequence(), false, cause);
         }
     }
 
@@ -285,12 +286,12 @@ final class AgeLimit {
         return headers.hasValue(PublishHeader.MARKER_REASON) || headers.is(PublishHeader.KV_OPERATION, KV_PURGE);
     }
 
-    private void leaveMarker(long expired, byte[] subject) {
+    private void leaveMarker(long expired, MissCause cause, byte[] subject) {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(context.config().subjectDeleteMarkerTtlNanos());
         String ttl = Durations.text(TimeUnit.SECONDS.toNanos(seconds));
         String block = "NATS/1.0\r\nNats-Marker-Reason: MaxAge\r\nNats-TTL: " + ttl + "\r\nNats-Rollup: sub\r\n\r\n";
         marker.take(subject, block.getBytes(StandardCharsets.UTF_8), new byte[0], true);
         marker.ttlSeconds(seconds);
-        markers.replace(expired, marker);
+        markers.replace(expired, cause, marker);
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -238,11 +239,11 @@ final class Ingest implements Intake {
     }
 
     /** Replaces the last message of a subject by a delete marker, regardless of limits. A crash leaves both changes or neither. */
-    void replaceByMarker(long expired, IncomingMessage marker) {
+    void replaceByMarker(long expired, MissCause cause, IncomingMessage marker) {
         long sequence = 0;
         store.beginGroup();
         try {
-            if (store.remove(expired, false)) {
+            if (listeners.removeMessage(context, expired, false, cause)) {
                 sequence = append(marker);
             }
             if (sequence > 0) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
@@ -88,7 +89,8 @@ final class LimitEnforcement {
             if (left <= 0) {
                 return 0;
             }
-            if (!store.remove(store.firstOf(subject, offset, length), false)) {
+            long oldest = store.firstOf(subject, offset, length);
+            if (!listeners.removeMessage(context, oldest, false, MissCause.MAX_MSGS_PER_SUBJECT)) {
                 break;
             }
             left -= listeners.removalCost();
@@ -104,7 +106,8 @@ final class LimitEnforcement {
             if (left <= 0) {
                 return 0;
             }
-            if (!store.remove(store.firstSequence(), false)) {
+            MissCause cause = hasTooMany(config, store) ? MissCause.MAX_MSGS : MissCause.MAX_BYTES;
+            if (!listeners.removeMessage(context, store.firstSequence(), false, cause)) {
                 break;
             }
             left -= listeners.removalCost();
@@ -112,10 +115,13 @@ final class LimitEnforcement {
         return Math.max(1, left);
     }
 
+    private static boolean hasTooMany(StreamConfig config, WritableStore store) {
+        return config.maxMsgs() > 0 && store.messages() > config.maxMsgs();
+    }
+
     private static boolean isBeyond(StreamConfig config, WritableStore store) {
         return store.messages() > 0
-                && (config.maxMsgs() > 0 && store.messages() > config.maxMsgs()
-                        || config.maxBytes() > 0 && store.bytes() > config.maxBytes());
+                && (hasTooMany(config, store) || config.maxBytes() > 0 && store.bytes() > config.maxBytes());
     }
 
     /** Applies a changed configuration. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
@@ -153,7 +154,7 @@ final class MessageEffects {
     }
 
     private void purge(byte[] filter, long below) {
-        CompletableFuture<Long> purge = purges.begin(filter, below, 0);
+        CompletableFuture<Long> purge = purges.begin(filter, below, 0, MissCause.ROLLUP);
         if (!purge.isDone()) {
             rollingUp = rollingUp.isDone() ? purge : rollingUp.thenCombine(purge, Long::sum);
         }

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.MigrationMark;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
@@ -102,14 +103,15 @@ public final class Stream {
         this.receiver = new PublishReceiver(context, ingest, stamped, batches, checks, ids, commit);
         this.subscriptions = new StreamSubscriptions(context, receiver, commit);
         this.origins = new StreamOrigins(context, ingest, commit, usage, subscriptions::answerForOrigin);
-        this.operations = new StreamOperations(context, commit, usage, purges, subscriptions, filters, this::update);
+        this.operations =
+                new StreamOperations(context, commit, usage, purges, listeners, subscriptions, filters, this::update);
         store.onRemoval(new Removals());
     }
 
     // Expiry and schedules are effects of a message and also produce messages, so they are built before the ingest.
 
-    private void replaceByMarker(long expired, IncomingMessage marker) {
-        ingest.replaceByMarker(expired, marker);
+    private void replaceByMarker(long expired, MissCause cause, IncomingMessage marker) {
+        ingest.replaceByMarker(expired, cause, marker);
     }
 
     private @Nullable ApiError publishScheduled(IncomingMessage message) {

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
@@ -13,6 +14,7 @@ import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.MessageCopy;
@@ -42,6 +44,7 @@ public final class StreamOperations {
     private final StreamCommit commit;
     private final UsageReport usage;
     private final StreamPurges purges;
+    private final StreamListeners listeners;
     private final StreamSubscriptions subscriptions;
     private final ReadyFilters filters;
     private final Function<StreamConfig, CompletableFuture<Void>> onUpdate;
@@ -53,6 +56,7 @@ public final class StreamOperations {
             StreamCommit commit,
             UsageReport usage,
             StreamPurges purges,
+            StreamListeners listeners,
             StreamSubscriptions subscriptions,
             ReadyFilters filters,
             Function<StreamConfig, CompletableFuture<Void>> onUpdate) {
@@ -61,6 +65,7 @@ public final class StreamOperations {
         this.commit = commit;
         this.usage = usage;
         this.purges = purges;
+        this.listeners = listeners;
         this.subscriptions = subscriptions;
         this.filters = filters;
         this.onUpdate = onUpdate;
@@ -199,7 +204,8 @@ public final class StreamOperations {
         if (keep == 0) {
             purges.announce(subjects, below);
         }
-        CompletableFuture<Long> purging = purges.begin(subjects, below, keep < 0 ? Long.MAX_VALUE : keep);
+        CompletableFuture<Long> purging =
+                purges.begin(subjects, below, keep < 0 ? Long.MAX_VALUE : keep, MissCause.PURGE);
         boolean isAhead = store.lastSequence() >= end;
         if (isAhead) {
             commit.advanced(store.lastSequence());
@@ -221,7 +227,7 @@ public final class StreamOperations {
         if (config.denyDelete()) {
             throw JetStreamError.STREAM_MSG_DELETE_FAILED.toException("message delete not permitted");
         }
-        if (!store.remove(sequence, erase)) {
+        if (!listeners.removeMessage(context, sequence, erase, MissCause.DELETE)) {
             throw missing(sequence, config, store);
         }
         commit.removed();

@@ -23,23 +23,37 @@ final class ConsumerDiagnosis {
 
     private static final int DELIVERIES_MAX = 10;
 
+    /** A client that has stayed for longer is taken for a service, unless it is known to pause. */
+    private static final Duration BATCH_RUN_MAX = Duration.ofMinutes(15);
+    /** A daily job has run by then. */
+    private static final Duration BATCH_PAUSE_MAX = Duration.ofHours(25);
+
     private final Inspection inspection;
+    private final LossChecks losses;
+    private final LedStream.LedConsumer led;
     private final Affected consumer;
     private final ConsumerConfig config;
     private final ConsumerInfo info;
     private final ConsumerProgress progress;
 
-    ConsumerDiagnosis(Inspection inspection, String account, LedStream.LedConsumer led) {
+    ConsumerDiagnosis(Inspection inspection, LossChecks losses, LedStream.LedConsumer led) {
         this.inspection = inspection;
+        this.losses = losses;
+        this.led = led;
         this.config = led.config();
         this.info = led.info();
         this.progress = led.progress();
-        this.consumer = Affected.consumer(account, info.stream(), info.name());
+        this.consumer = Affected.consumer(losses.stream().account(), info.stream(), info.name());
     }
 
     void run() {
-        heldDeadLetters().or(this::failing).ifPresent(inspection::add);
-        if (!info.paused() && backlog() > 0 && !keepsMessagesOfAbsentDevice()) {
+        losses.missed(consumer, led).ifPresent(inspection::add);
+        heldDeadLetters()
+                .or(this::failing)
+                .or(() -> losses.gaveUp(consumer, led))
+                .ifPresent(inspection::add);
+        boolean hasWork = backlog() > progress.retries().waiting();
+        if (!info.paused() && hasWork && !keepsMessagesOfAbsentDevice() && !isBetweenRuns()) {
             withoutClient()
                     .or(this::blocked)
                     .or(this::redelivering)
@@ -56,7 +70,7 @@ final class ConsumerDiagnosis {
         return Optional.of(
                 info.numDeadLettersHeld() == 0
                         ? finding.because("It writes no dead letters: " + info.deadLetterError() + '.')
-                                .remedy("Correct its dead letter subject.")
+                                .remedy("Make that update, with the same metadata.")
                         : finding.because("No dead letter can be stored for "
                                         + Phrases.messages(info.numDeadLettersHeld()) + ": " + info.deadLetterError()
                                         + '.')
@@ -87,23 +101,48 @@ final class ConsumerDiagnosis {
         return info.stream().startsWith("$MQTT_") && config.isPush() && !info.pushBound();
     }
 
+    /** A batch job may be late by as much as its longest pause. */
+    private boolean isBetweenRuns() {
+        Duration pause = progress.runs().pause();
+        return pause != null
+                && !config.isPush()
+                && inFlight() == 0
+                && progress.withoutClient().compareTo(PATIENCE) > 0
+                && progress.withoutClient().compareTo(pause.multipliedBy(2)) <= 0;
+    }
+
+    /** Whether its clients may be a batch job whose pauses are not known yet: they have finished their work, and have not stayed long. */
+    private boolean mayBeBatchJob() {
+        ConsumerProgress.Runs runs = progress.runs();
+        Duration last = runs.last();
+        return !config.isPush()
+                && inFlight() == 0
+                && runs.pause() == null
+                && (last == null
+                        ? info.delivered().consumerSeq() > 0
+                        : runs.hasDrained() && last.compareTo(BATCH_RUN_MAX) <= 0)
+                && progress.withoutClient().compareTo(BATCH_PAUSE_MAX) <= 0;
+    }
+
     /** A client that works on its batch has no pull request open, and an ephemeral consumer goes away by itself. */
     private Optional<Finding> withoutClient() {
-        Duration patience = info.numAckPending() > 0 ? timeForWork() : PATIENCE;
-        boolean isNew = info.delivered().consumerSeq() == 0;
+        Duration patience = inFlight() > 0 ? timeForWorkOrBackOff() : PATIENCE;
+        boolean isNew = info.delivered().consumerSeq() == 0 && progress.runs().last() == null;
         boolean isEphemeral = !config.isDurable() && config.inactiveThresholdNanos() > 0;
         if (isEphemeral || progress.withoutClient().compareTo(isNew ? FIRST_PATIENCE : patience) <= 0) {
             return Optional.empty();
         }
         String wants = config.isPush() ? "subscribes to " + config.deliverSubject() + " for" : "asks for";
-        return Optional.of(consumer.problem(FindingKind.CONSUMER_NO_CLIENT, "has no client")
+        FindingSeverity severity = mayBeBatchJob() ? FindingSeverity.WARNING : FindingSeverity.PROBLEM;
+        return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_NO_CLIENT, "has no client")
                 .because("No client " + wants + " its " + Phrases.messages(backlog()) + '.')
-                .remedy("Start the application, or delete the consumer if it is no longer needed.")
+                .remedy("Start the application, or delete the consumer if it is no longer needed."
+                        + Silences.hint("it runs only now and then", FindingKind.CONSUMER_NO_CLIENT))
                 .since(inspection.ago(progress.withoutClient())));
     }
 
     private Optional<Finding> blocked() {
-        if (info.numPending() == 0 || !haveAcksStopped()) {
+        if (info.numPending() == 0 || !haveAcksStopped() || (inFlight() > 0 && isRetrying())) {
             return Optional.empty();
         }
         Finding stuck =
@@ -113,6 +152,14 @@ final class ConsumerDiagnosis {
                             + " with the same keys, and no more may be deferred.")
                     .remedy("Look at the oldest pending message. Set max_deliver and dead letters, so that no key stays"
                             + " blocked."));
+        }
+        if (reachesLimit(progress.retries().waiting())) {
+            return Optional.of(consumer.warning(FindingKind.CONSUMER_STALLED, "waits for its retries")
+                    .because("Its clients have delayed "
+                            + Phrases.messages(progress.retries().waiting()) + ", and " + nameOfLimit()
+                            + " allows no more.")
+                    .remedy("Raise " + nameOfLimit() + ", so that other messages pass the delayed ones."
+                            + Silences.hint("they must wait", FindingKind.CONSUMER_STALLED)));
         }
         if (reachesLimit(info.numAckPending())) {
             return Optional.of(stuck.because("Its clients have not acknowledged "
@@ -124,14 +171,15 @@ final class ConsumerDiagnosis {
 
     /** With {@code max_deliver} the attempts end by themselves. */
     private Optional<Finding> redelivering() {
+        boolean isBeyondBackOff =
+                progress.oldestDeliveries() > Math.max(1, config.backoffNanos().size());
         boolean isEndless = config.maxDeliver() <= 0;
         String remedy = "Look at the redelivered messages. Raise ack_wait if the work takes longer"
                 + (isEndless ? ", or set max_deliver." : ".");
-        if (progress.oldestDeliveries() > 1 && progress.withoutAck().compareTo(PATIENCE) > 0) {
+        if (isBeyondBackOff && !isRetrying() && progress.withoutAck().compareTo(PATIENCE) > 0) {
             FindingSeverity severity = isEndless ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
             return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_REDELIVERING, "gets no acks")
-                    .because("It keeps redelivering " + Phrases.messages(info.numAckPending())
-                            + " that no client acknowledges.")
+                    .because("It keeps redelivering " + Phrases.messages(inFlight()) + " that no client acknowledges.")
                     .remedy(remedy)
                     .since(inspection.ago(progress.withoutAck())));
         }
@@ -157,9 +205,27 @@ final class ConsumerDiagnosis {
                         .since(inspection.ago(growing)));
     }
 
+    /** Whether a client may still be working on a message whose delay has ended. */
+    private boolean isRetrying() {
+        Duration since = progress.retries().sinceLastDue();
+        return since != null && since.compareTo(timeForWork()) <= 0;
+    }
+
+    /** The unacknowledged messages, without those that wait for a retry. */
+    private long inFlight() {
+        return info.numAckPending() - progress.retries().waiting();
+    }
+
     private boolean haveAcksStopped() {
         Duration ofRedeliveries = info.ackFloor().lastActive() == null ? FIRST_PATIENCE : PATIENCE;
         return progress.withoutAck().compareTo(info.numRedelivered() > 0 ? ofRedeliveries : timeForWork()) > 0;
+    }
+
+    /** While its messages wait for the next step of the back-off, there is nothing else to ask for. */
+    private Duration timeForWorkOrBackOff() {
+        long backOff =
+                info.numPending() > 0 ? 0 : config.backoffNanos().stream().reduce(0L, Math::max);
+        return Duration.ofNanos(Math.max(timeForWork().toNanos(), backOff));
     }
 
     private Duration timeForWork() {

@@ -16,13 +16,17 @@ public final class Findings {
         this.certificates = new CertificateChecks(new CertificateExpiry(view));
     }
 
-    /** The findings of the system and of all accounts, most urgent first. */
+    /** The findings of the system and of all accounts, most urgent first, without the silenced ones. */
     public List<Finding> ofSystem() {
         return of("");
     }
 
     /** The findings that the users of an account may see; for the empty name, those of {@link #ofSystem}. */
     public List<Finding> of(String account) {
+        return inspect(account).result();
+    }
+
+    Inspection inspect(String account) {
         Inspection inspection = new Inspection(view, account);
         inspection.run("the server", new ServerChecks(inspection)::run);
         inspection.run("connections", new ConnectionChecks(inspection)::run);
@@ -38,6 +42,6 @@ public final class Findings {
             }
         }
         inspection.run("refusals", new RefusalChecks(inspection)::run); // last: it leaves out what is found already
-        return inspection.result();
+        return inspection;
     }
 }

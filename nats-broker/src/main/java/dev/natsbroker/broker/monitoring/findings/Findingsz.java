@@ -35,12 +35,16 @@ public final class Findingsz {
         if (!account.isEmpty() && view.accounts().find(account) == null) {
             throw new BadQueryException("account " + Subjects.quote(account) + " not found");
         }
-        List<Finding> all = findings.of(account).stream()
+        Inspection inspection = findings.inspect(account);
+        List<Finding> all = inspection.result().stream()
                 .filter(finding -> stream.isEmpty()
                         || stream.equals(finding.about().stream())
                         || finding.severity() == FindingSeverity.UNCHECKED)
                 .toList();
-        List<Finding> shown = Paging.page(all, 0, limit > 0 ? limit : DEFAULT_LIMIT);
+        List<Finding> silenced = inspection.silenced().stream()
+                .filter(each -> stream.isEmpty() || stream.equals(each.about().stream()))
+                .toList();
+        long most = limit > 0 ? limit : DEFAULT_LIMIT;
         return Page.json(new JsonObject()
                 .with("server_id", view.serverId())
                 .with("server_name", view.serverName())
@@ -48,7 +52,15 @@ public final class Findingsz {
                 .with("status", all.isEmpty() ? "ok" : all.get(0).severity().label())
                 .with("peers", peers(account.isEmpty()))
                 .with("total", all.size())
-                .with("findings", shown.stream().map(this::row).toList()));
+                .with(
+                        "findings",
+                        Paging.page(all, 0, most).stream().map(this::row).toList())
+                .with(
+                        "silenced",
+                        Paging.page(silenced, 0, most).stream()
+                                .map(each -> row(each)
+                                        .with("reason", inspection.silences().reasonFor(each)))
+                                .toList()));
     }
 
     /** The connected servers, whose findings a complete list needs too. Beyond its cluster, an account need not exist. */

@@ -15,10 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of the checks: whom it is for, and what it has found. Used by one thread. */
 final class Inspection {
+    /** The end of the remedy for a finding that lasts as long as its event {@linkplain #isRecent is recent}. */
+    static final String ENDS_BY_ITSELF =
+            " The finding ends " + RecentRefusals.PERIOD.toMinutes() + " minutes after the last such message.";
+
     private final BrokerView view;
     private final String account;
     private final Moment now;
     private final Map<String, Finding> found = new LinkedHashMap<>();
+    private final Silences silences = new Silences();
 
     /** @param account empty for the system, which sees everything */
     Inspection(BrokerView view, String account) {
@@ -82,6 +87,11 @@ final class Inspection {
         return found.values().stream().anyMatch(wanted);
     }
 
+    /** The kinds that streams and consumers silence, which apply when the run ends. */
+    Silences silences() {
+        return silences;
+    }
+
     /** Runs a check; if it fails, that is a finding, and the other checks still run. */
     void run(String what, Runnable check) {
         try {
@@ -99,8 +109,22 @@ final class Inspection {
                 .remedy("Check again. If it stays so, read the log of that server."));
     }
 
-    /** The findings in the order of display, each with the time since when it is known. */
+    /** The findings that count. */
     List<Finding> result() {
+        return all().stream()
+                .filter(finding -> silences.reasonFor(finding) == null)
+                .toList();
+    }
+
+    /** The findings that an operator has silenced. */
+    List<Finding> silenced() {
+        return all().stream()
+                .filter(finding -> silences.reasonFor(finding) != null)
+                .toList();
+    }
+
+    /** The findings in the order of display, each with the time since when it is known. */
+    private List<Finding> all() {
         Map<String, String> accounts = new HashMap<>();
         found.forEach((key, finding) -> accounts.put(key, finding.about().account()));
         Map<String, Instant> firstSeen = view.findingHistory().firstSeen(accounts, this::covers, now);

@@ -27,7 +27,7 @@ record MqttQueueCheck(Inspection inspection, Affected stream) {
                             "drops the oldest messages of " + Phrases.count(dropping.size(), "MQTT session"))
                     .because(describeWorst(dropping))
                     .remedy("End the sessions of devices that will not return, set max_session_expiry, or raise the"
-                            + " limit."));
+                            + " limit." + Inspection.ENDS_BY_ITSELF));
         }
     }
 

@@ -77,6 +77,9 @@ record RefusalChecks(Inspection inspection) {
                     REQUEST_DECLINED,
                     REQUEST_UNAVAILABLE,
                     MQTT_MESSAGE_EXPIRED,
+                    MQTT_QUEUE_FULL,
+                    MESSAGE_MISSED,
+                    MESSAGE_GIVEN_UP,
                     SCHEDULE_FAILED -> null;
         };
     }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,13 @@ final class StreamChecks {
     private static final long SOURCE_LAG_MAX = 10_000;
 
     private static final Duration SILENCE = Duration.ofSeconds(30);
+
+    private static final List<JetStreamError> OF_SIZE =
+            List.of(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM, JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
+    private static final List<JetStreamError> OF_SPACE = List.of(
+            JetStreamError.STREAM_STORE_FAILED,
+            JetStreamError.ACCOUNT_RESOURCES_EXCEEDED,
+            JetStreamError.INSUFFICIENT_RESOURCES);
 
     private final Inspection inspection;
     private final AssetInventory inventory;
@@ -37,16 +46,41 @@ final class StreamChecks {
 
     void run() {
         findDeadLetterSubjects();
+        readSilences();
         streams.forEach((entry, stream) -> {
             Affected about = Affected.stream(entry.account().name(), entry.name());
             limits(about, entry.config(), stream.figures());
-            deadLetters(about, entry, stream.figures());
+            LossChecks losses = new LossChecks(inspection, about, entry.config());
+            deadLetters(about, entry, stream.figures())
+                    .or(() -> losses.unclaimed(stream))
+                    .ifPresent(inspection::add);
+            stream.links().forEach(link -> losses.notCopied(link).ifPresent(inspection::add));
+            stream.origins().forEach(origin -> losses.skipped(origin).ifPresent(inspection::add));
             new MqttQueueCheck(inspection, about).run(stream.consumers());
             new ReplicaChecks(inspection, about).run(stream);
             stream.origins().forEach(origin -> origin(about, origin, entry.created()));
             for (LedStream.LedConsumer consumer : stream.consumers()) {
-                new ConsumerDiagnosis(inspection, about.account(), consumer).run();
+                new ConsumerDiagnosis(inspection, losses, consumer).run();
                 distantDeadLetters(entry, consumer);
+            }
+        });
+    }
+
+    /** Any server may report of a stream, but only its leader reports a key that silences nothing. */
+    private void readSilences() {
+        Silences silences = inspection.silences();
+        inventory
+                .streams()
+                .forEach((account, configs) -> configs.forEach(
+                        config -> silences.read(Affected.stream(account, config.name()), config.metadata())));
+        streams.forEach((entry, stream) -> {
+            String account = entry.account().name();
+            silences.read(Affected.stream(account, entry.name()), entry.config().metadata())
+                    .forEach(inspection::add);
+            for (LedStream.LedConsumer consumer : stream.consumers()) {
+                Affected about =
+                        Affected.consumer(account, entry.name(), consumer.info().name());
+                silences.read(about, consumer.config().metadata()).forEach(inspection::add);
             }
         });
     }
@@ -60,8 +94,9 @@ final class StreamChecks {
                 Quota.ofBytes("size limit", figures.bytes(), config.maxBytes()),
                 Quota.ofCount("message limit", figures.messages(), config.maxMsgs()))) {
             quota.judge(stream, FindingKind.STREAM_LIMIT)
-                    .map(finding -> finding.remedy(
-                            "At the limit it rejects new messages. Raise the limit, or remove messages."))
+                    .map(finding ->
+                            finding.remedy("At the limit it rejects new messages. Raise the limit, or remove messages."
+                                    + Silences.hint("it is meant to be full", FindingKind.STREAM_LIMIT)))
                     .ifPresent(inspection::add);
         }
     }
@@ -80,14 +115,28 @@ final class StreamChecks {
                             error == null
                                     ? "The origin does not respond."
                                     : "The error is: " + error.description() + '.')
-                    .remedy("Check that this origin exists and can be reached.")
+                    .remedy(remedyFor(error))
                     .since(inspection.ago(silence)));
         } else if (origin.lag() > SOURCE_LAG_MAX) {
-            inspection.add(stream.part(origin.name())
-                    .warning(FindingKind.SOURCE_LAGGING, "lags behind " + origin.name())
-                    .because("It lacks " + Phrases.messages(origin.lag()) + '.')
-                    .remedy("If that grows, check the network and the disk."));
+            inspection.add(
+                    stream.part(origin.name())
+                            .warning(FindingKind.SOURCE_LAGGING, "lags behind " + origin.name())
+                            .because("It lacks " + Phrases.messages(origin.lag()) + '.')
+                            .remedy(
+                                    "It catches up by itself. If the lag grows, check the network to the origin, and this stream's disk."));
         }
+    }
+
+    /** The error is this stream's own if it rejects the next message. */
+    private static String remedyFor(@Nullable ApiError error) {
+        if (error != null && OF_SIZE.stream().anyMatch(error::is)) {
+            return "Raise the size limit that the error names, or delete the message at the origin.";
+        }
+        if (error != null && OF_SPACE.stream().anyMatch(error::is)) {
+            return "Raise the limit that the error names, or remove messages from this stream.";
+        }
+        return "Create the origin, or correct its name in this stream. For another account, domain or server, check the imports and the"
+                + " connection. The stream tries again within two minutes.";
     }
 
     private static Instant latestOf(Instant one, Instant other) {
@@ -121,14 +170,16 @@ final class StreamChecks {
                 consumer.config().metadata(), stream.name(), consumer.info().name());
     }
 
-    private void deadLetters(Affected stream, StreamEntry entry, StreamFigures figures) {
+    private Optional<Finding> deadLetters(Affected stream, StreamEntry entry, StreamFigures figures) {
         SubjectSet subjects = deadLetterSubjects.get(stream.account());
         if (figures.messages() > 0 && subjects != null && entry.subjects().overlaps(subjects)) {
-            inspection.add(stream.warning(
+            return Optional.of(stream.warning(
                             FindingKind.DEAD_LETTERS, "holds " + Phrases.count(figures.messages(), "dead letter"))
                     .because("Consumers gave up on these messages.")
-                    .remedy("Look at the causes, then redrive or delete them."));
+                    .remedy("Look at the causes, then redrive or delete them."
+                            + Silences.hint("they are kept on purpose", FindingKind.DEAD_LETTERS)));
         }
+        return Optional.empty();
     }
 
     /** The leader of a dead letter stream does not know the subjects of consumers on other servers, so their leaders report. */
@@ -148,7 +199,7 @@ final class StreamChecks {
                             consumer.info().name())
                     .warning(FindingKind.DEAD_LETTERS, "has written dead letters")
                     .because("It gave up on messages, and sent them to " + subject + '.')
-                    .remedy("Look at the causes, then redrive or delete them."));
+                    .remedy("Look at the causes, then redrive or delete them." + Inspection.ENDS_BY_ITSELF));
         }
     }
 }

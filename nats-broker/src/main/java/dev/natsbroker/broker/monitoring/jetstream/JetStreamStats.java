@@ -71,7 +71,8 @@ public record JetStreamStats(
             long waiting,
             long ackFloor,
             boolean paused,
-            long heldDeadLetters) {
+            long heldDeadLetters,
+            long missed) {
         private static ConsumerFigures of(ConsumerInfo info) {
             return new ConsumerFigures(
                     info.numPending(),
@@ -80,7 +81,8 @@ public record JetStreamStats(
                     info.numWaiting(),
                     info.ackFloor().streamSeq(),
                     info.paused(),
-                    info.numDeadLettersHeld());
+                    info.numDeadLettersHeld(),
+                    info.numMissed());
         }
 
         private long load() {

@@ -63,6 +63,11 @@ final class JetStreamAssetMeters {
                 "consumer.ack.floor",
                 "Stream sequence up to which all is acknowledged",
                 ConsumerFigures::ackFloor);
+        add(
+                ofConsumers,
+                "consumer.missed",
+                "Messages that it was due and will never acknowledge",
+                ConsumerFigures::missed);
         add(ofConsumers, "consumer.paused", "1 while the consumer is paused", consumer -> consumer.paused() ? 1 : 0);
         add(
                 ofConsumers,

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** What a client has seen of a server, as values by path, such as {@code S/state/messages}. Times and placement are left out. */
+/** What a client has seen of a server, as values by path, such as {@code S/state/messages}. Times, placement and our counts of missed messages are left out. */
 final class Observation {
     private static final Set<String> LEFT_OUT = Set.of(
             "created",
@@ -27,7 +27,10 @@ final class Observation {
             "active",
             "cluster",
             "num_replicas",
-            "alternates");
+            "alternates",
+            "num_missed",
+            "missed",
+            "last_missed");
     private static final Pattern ACK_TIME = Pattern.compile("\\.\\d{19}(?=\\.\\d+$)");
 
     /** A time, or the identity of a source, which is a hash of one. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
@@ -145,10 +146,16 @@ final class StreamModel {
         public void committed(long sequence) {}
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {}
+        public void removed(
+                long sequence,
+                byte[] subject,
+                int subjectOffset,
+                int subjectLength,
+                long bytes,
+                @Nullable MissCause cause) {}
 
         @Override
-        public void purged(byte[] filter, long fromSequence, long toSequence, long first) {}
+        public void purged(byte[] filter, long fromSequence, long toSequence, long first, MissCause cause) {}
 
         @Override
         public boolean isInterestedIn(byte[] subject, int offset, int length) {

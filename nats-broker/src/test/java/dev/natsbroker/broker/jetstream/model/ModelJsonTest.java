@@ -103,7 +103,9 @@ class ModelJsonTest {
                 0,
                 0,
                 "",
-                0);
+                0,
+                0,
+                List.of());
 
         assertThat(json(info))
                 .isEqualTo(

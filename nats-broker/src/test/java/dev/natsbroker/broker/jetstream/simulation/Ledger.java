@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import tools.jackson.databind.JsonNode;
 
 /** One stream of a simulation: what the client does with it, what it was told, and what has to be there because of that. */
@@ -44,6 +45,9 @@ final class Ledger {
     private final Map<String, Long> sequences = new HashMap<>();
     private final Set<Long> handled = new HashSet<>();
     private final Set<Long> confirmed = new HashSet<>();
+    /** Those that were confirmed before anything could remove them. */
+    private final Set<Long> confirmedInTime = new HashSet<>();
+
     private final List<SimulatedServer> unansweredGets = new ArrayList<>();
     private int followerAnswers;
     private long purgeAsked;
@@ -67,6 +71,12 @@ final class Ledger {
         String consumer = "{'stream_name':'" + kind
                 + "','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000}}";
         client.insist("CONSUMER.CREATE." + kind + ".c", consumer, any -> true);
+        if (kind != Kind.QUEUE) {
+            String idle =
+                    "{'stream_name':'%s','config':{'durable_name':'idle','ack_policy':'explicit','filter_subject':'%s'}}"
+                            .formatted(kind, kind == Kind.LOG ? "" : kind);
+            client.insist("CONSUMER.CREATE." + kind + ".idle", idle, any -> true);
+        }
     }
 
     int acknowledged() {
@@ -222,9 +232,47 @@ final class Ledger {
                 handled.add(sequence);
                 world.at(
                         world.soon(20),
-                        () -> client.ask(delivery.reply(), List.of(), "+ACK", answer -> confirmed.add(sequence)));
+                        () -> client.ask(delivery.reply(), List.of(), "+ACK", answer -> confirm(sequence)));
             }
         });
+    }
+
+    private void confirm(long sequence) {
+        confirmed.add(sequence);
+        if (mustStay(sequence) && (kind != Kind.REGISTER || sent.indexOf(known.get(sequence)) == sent.size() - 1)) {
+            confirmedInTime.add(sequence);
+        }
+    }
+
+    /**
+     * Each message that a consumer was due is acknowledged, pending or counted as missed. The client cannot know whether an ack without a
+     * confirmation has arrived, so the balance is exact only for the consumer that nobody reads.
+     */
+    private void checkBalance(Set<Long> held, JsonNode consumer) {
+        long last = client.insist("STREAM.INFO." + kind, "", any -> true)
+                .at("/state/last_seq")
+                .asLong();
+        List<Long> gone = LongStream.rangeClosed(1, last)
+                .boxed()
+                .filter(sequence -> !held.contains(sequence))
+                .toList();
+        assertThat(consumer.path("num_missed").asLong(0))
+                .as("what the consumer of %s has missed", kind)
+                .isBetween(
+                        gone.stream()
+                                .filter(sequence -> !handled.contains(sequence))
+                                .count(),
+                        gone.stream()
+                                .filter(sequence -> kind != Kind.QUEUE && !confirmedInTime.contains(sequence))
+                                .count());
+        if (kind != Kind.QUEUE) {
+            JsonNode idle = client.insist("CONSUMER.INFO." + kind + ".idle", "", any -> true);
+            assertThat(List.of(
+                            idle.path("num_missed").asInt(0),
+                            idle.path("num_pending").asInt()))
+                    .as("what the idle consumer of %s has missed and has pending", kind)
+                    .containsExactly(gone.size(), held.size());
+        }
     }
 
     /** Checks what the present leader {@code server} holds; returns it, to be compared with the other replicas. */
@@ -247,7 +295,9 @@ final class Ledger {
         assertThat(handled)
                 .as("what the consumer of %s has passed", kind)
                 .containsAll(held.headMap(floor + 1).keySet());
-        return held + " " + floor + " " + consumer.at("/delivered/stream_seq") + " " + consumer.get("num_ack_pending");
+        checkBalance(held.keySet(), consumer);
+        return held + " " + consumer.path("missed") + " " + floor + " " + consumer.at("/delivered/stream_seq") + " "
+                + consumer.get("num_ack_pending");
     }
 
     private List<SimulatedClient.Heard> contentsAt(SimulatedServer server) {

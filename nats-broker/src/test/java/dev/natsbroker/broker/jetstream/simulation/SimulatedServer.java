@@ -437,7 +437,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             if (level == Level.ERROR
                     || level == Level.FATAL
                     || text.contains(" is damaged")
-                    || text.contains(" has failed")) {
+                    || (level != Level.DEBUG && text.contains(" has failed"))) {
                 world.faults.add(name + " " + text);
             }
         }

@@ -3,12 +3,14 @@ package dev.natsbroker.broker.jetstream.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** With interest or work-queue retention, a message is removed once its consumers have acknowledged it. */
@@ -55,12 +57,18 @@ class InterestRetentionTest {
         }
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
+        public void removed(
+                long sequence,
+                byte[] subject,
+                int subjectOffset,
+                int subjectLength,
+                long bytes,
+                @Nullable MissCause cause) {
             removed.add(sequence);
         }
 
         @Override
-        public void purged(byte[] filter, long fromSequence, long toSequence, long first) {}
+        public void purged(byte[] filter, long fromSequence, long toSequence, long first, MissCause cause) {}
 
         @Override
         public boolean isInterestedIn(byte[] subject, int offset, int length) {

@@ -9,10 +9,12 @@ import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.monitoring.findings.FindingKind;
 import dev.natsbroker.broker.monitoring.findings.Findings;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
+import dev.natsbroker.broker.monitoring.refusals.Counted;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.TestProperty;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -74,6 +76,15 @@ class QueueLimitsTest {
                             .count())
                     .isEqualTo(7);
         }
+        Counted.assertCounted(server.broker().view().refusals(), RefusalCause.MQTT_QUEUE_FULL);
+
+        server.mqtt("max_queued_messages: 100").reload();
+        awaitLimit("100");
+        server.publish("a", 1, numbers(1, 10));
+        awaitMessages(13);
+        server.closeClients();
+        server.advance(Duration.ofMinutes(15));
+        assertThat(new Findings(server.broker().view()).ofSystem()).isEmpty();
     }
 
     @Test

@@ -119,6 +119,16 @@ public final class LaneLog implements LogListener {
         }
     }
 
+    @Override
+    public void beforeWrite() {
+        commits().completeBlock();
+    }
+
+    @Override
+    public boolean extendsFullBlock() {
+        return commits().extendsFullBlock();
+    }
+
     /**
      * Writes what the batch has changed.
      *

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine.storage;
 
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.MissedMessages;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -28,6 +29,7 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
         long pauseNanos = pauseUntil == null || !pauseUntil.isAfter(now)
                 ? 0
                 : TimeUnit.NANOSECONDS.convert(Duration.between(now, pauseUntil));
+        List<MissedMessages> missed = MissedMessages.of(state.missed());
         return new ConsumerInfo(
                 stream,
                 definition.name(),
@@ -49,7 +51,9 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
                 state.isExtended() ? state.extended().failures().size() : 0,
                 0,
                 "",
-                0);
+                0,
+                MissedMessages.totalOf(missed),
+                missed);
     }
 
     private static @Nullable Instant timeOf(long epochNanos) {

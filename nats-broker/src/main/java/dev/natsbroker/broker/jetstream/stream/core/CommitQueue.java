@@ -64,6 +64,8 @@ public final class CommitQueue {
 
     private final List<Waiting> touched = new ArrayList<>();
     private final List<Runnable> unlogged = new ArrayList<>();
+    private boolean isBlockIncomplete;
+    private boolean isBlockFull;
     private final Consumer<Throwable> onFailure;
     private long durablePosition;
     private @Nullable ApiError failure;
@@ -241,6 +243,32 @@ public final class CommitQueue {
         unlogged.add(logging);
     }
 
+    /** Like {@link #logLater}, and the log's current block does not end before that, so that a crash keeps all of it or nothing. */
+    public void logInSameBlock(Runnable logging) {
+        isBlockIncomplete = true;
+        logLater(logging);
+    }
+
+    /** Logs what the current block lacks. Called between changes. */
+    public void completeBlock() {
+        if (isBlockIncomplete) {
+            logAll();
+        }
+    }
+
+    /** Called in the middle of a change, when the block is full; returns whether it has to wait for {@link #completeBlockIfFull}. */
+    public boolean extendsFullBlock() {
+        isBlockFull = isBlockIncomplete;
+        return isBlockIncomplete;
+    }
+
+    /** Lets a block end that had to be extended. Called between changes. */
+    public void completeBlockIfFull() {
+        if (isBlockFull) {
+            logAll();
+        }
+    }
+
     /** Runs the tasks deferred by {@link #logLater}. */
     public void logAll() {
         for (int i = 0; i < unlogged.size(); i++) {
@@ -251,6 +279,8 @@ public final class CommitQueue {
             }
         }
         unlogged.clear();
+        isBlockIncomplete = false;
+        isBlockFull = false;
     }
 
     /**

@@ -77,8 +77,17 @@ public final class StreamContext {
 
     /** Counts and logs what the stream has refused; {@code what} follows its name. */
     public void refused(Level level, RefusalCause cause, String what) {
+        refused(level, cause, what, 1);
+    }
+
+    /** The same for several messages. */
+    public void refused(Level level, RefusalCause cause, String what, long count) {
         String name = config().name();
         String text = "JetStream: stream '" + host().account() + " > " + name + "' " + what;
-        services().log().refused(level, cause.of(text).in(host().account()).ofStream(name));
+        services()
+                .log()
+                .refused(
+                        level,
+                        cause.of(text).in(host().account()).ofStream(name).times(count));
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +17,22 @@ public interface StreamListener {
     /** Messages up to {@code sequence} may be delivered: they are durable. Called once for many messages. */
     void committed(long sequence);
 
-    /** A message of {@code bytes} was removed from the stream (limits, age, delete). The subject's bytes are valid during the call only. */
-    void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes);
+    /**
+     * A message of {@code bytes} was removed from the stream. The subject's bytes are valid during the call only.
+     *
+     * @param cause null if no consumer is due the message, or if it is damaged
+     */
+    void removed(
+            long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes, @Nullable MissCause cause);
+
+    /** A purge of any kind begins. Called only without an {@link #indexedFilter}, for a last look at the messages that were stored. */
+    default void purgeBegins() {}
 
     /** A client is about to purge all messages that match {@code filter} below a sequence. Not called for a rollup, or a purge that keeps some. */
     default void beforePurge(byte[] filter, long belowSequence) {}
 
     /** Messages that match {@code filter} between the two sequences (inclusive) were purged; the stream starts at {@code first} now. */
-    void purged(byte[] filter, long fromSequence, long toSequence, long first);
+    void purged(byte[] filter, long fromSequence, long toSequence, long first, MissCause cause);
 
     /** Whether the consumer's filter matches this subject. For interest retention. */
     boolean isInterestedIn(byte[] subject, int offset, int length);

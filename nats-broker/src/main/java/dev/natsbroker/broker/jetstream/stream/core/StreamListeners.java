@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.subject.SubjectIndex;
@@ -10,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consumers of a stream: notifies them, and asks them which messages they need. They are indexed by filter, so that a message visits only
@@ -43,6 +45,8 @@ public final class StreamListeners {
     private final List<Registration> awaitingCommit = new ArrayList<>();
     private final List<Registration> matches = new ArrayList<>();
     private long lookups;
+    /** Why the message is being removed that the store is about to report. */
+    private @Nullable MissCause removalCause;
 
     /** Adds a consumer to a stream that ends at {@code lastSequence}. */
     public void add(StreamListener listener, long lastSequence) {
@@ -184,16 +188,28 @@ public final class StreamListeners {
         }
     }
 
+    /** Removes a message that consumers may still need; returns whether it existed. */
+    public boolean removeMessage(StreamContext stream, long sequence, boolean erase, MissCause cause) {
+        stream.services().commits().completeBlockIfFull(); // for the counts of the messages missed so far
+        removalCause = cause;
+        try {
+            return stream.store().remove(sequence, erase);
+        } finally {
+            removalCause = null;
+        }
+    }
+
     /** See {@link StreamListener#removed}. */
     public void removed(long sequence, byte[] subject, int offset, int length, long bytes) {
+        MissCause cause = removalCause;
         for (int i = 0; i < unindexed.size(); i++) {
-            unindexed.get(i).removed(sequence, subject, offset, length, bytes);
+            unindexed.get(i).removed(sequence, subject, offset, length, bytes, cause);
         }
         match(subject, offset, length);
         for (int i = 0; i < matches.size(); i++) {
             Registration registration = matches.get(i);
             if (isFirstVisit(registration)) {
-                registration.listener.removed(sequence, subject, offset, length, bytes);
+                registration.listener.removed(sequence, subject, offset, length, bytes, cause);
             }
         }
     }
@@ -210,8 +226,14 @@ public final class StreamListeners {
         return isFirst;
     }
 
+    void purgeBegins() {
+        for (int i = 0; i < unindexed.size(); i++) {
+            unindexed.get(i).purgeBegins();
+        }
+    }
+
     void purged(byte[] filter, long fromSequence, long toSequence, long first) {
-        snapshot().forEach(listener -> listener.purged(filter, fromSequence, toSequence, first));
+        snapshot().forEach(listener -> listener.purged(filter, fromSequence, toSequence, first, MissCause.PURGE));
     }
 
     /** Removes all consumers, and notifies them that the stream has stopped. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -26,7 +27,10 @@ public final class StreamPurges {
         /** Below this sequence nothing will be left; 0 if something may. */
         private final long emptyBelow;
 
-        Running(byte[] filter, long below, long keep) {
+        private final MissCause cause;
+
+        Running(byte[] filter, long below, long keep, MissCause cause) {
+            this.cause = cause;
             this.purge = store.beginPurge(filter, below, keep);
             boolean isAll = filter.length == 1 && filter[0] == '>' && keep == 0;
             this.emptyBelow = isAll ? Math.min(below, store.lastSequence() + 1) : 0;
@@ -38,6 +42,7 @@ public final class StreamPurges {
                 return work; // the purge was already completed, or the stream is gone
             }
             try {
+                stepCause = cause;
                 int left = purge.step(work);
                 usage.flush();
                 commit.removed();
@@ -66,6 +71,9 @@ public final class StreamPurges {
     /** Completes when all consumers were notified of the last purge. */
     private CompletableFuture<Void> notified = CompletableFuture.completedFuture(null);
 
+    /** The cause of the purge whose step runs, in which the store reports its end. */
+    private MissCause stepCause = MissCause.PURGE;
+
     public StreamPurges(StreamContext context, StreamCommit commit, UsageReport usage, StreamListeners listeners) {
         this.context = context;
         this.store = context.store();
@@ -78,8 +86,9 @@ public final class StreamPurges {
      * Begins a purge, see {@link dev.natsbroker.broker.jetstream.store.StreamStore#purge}; a short one is done when this returns. The future is
      * completed on the lane.
      */
-    public CompletableFuture<Long> begin(byte[] filter, long below, long keep) {
-        Running purge = new Running(filter, below, keep);
+    public CompletableFuture<Long> begin(byte[] filter, long below, long keep, MissCause cause) {
+        listeners.purgeBegins();
+        Running purge = new Running(filter, below, keep, cause);
         running.add(purge);
         context.services().work().begin(purge);
         return purge;
@@ -92,7 +101,7 @@ public final class StreamPurges {
 
     /** Begins a purge of all current messages. */
     public CompletableFuture<Long> beginAll() {
-        return begin(EVERYTHING, store.lastSequence() + 1, 0);
+        return begin(EVERYTHING, store.lastSequence() + 1, 0, MissCause.PURGE);
     }
 
     /** Notifies the consumers of a completed purge, in steps: each recounts its pending messages. */
@@ -101,13 +110,14 @@ public final class StreamPurges {
         int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
         notified = done;
+        MissCause cause = stepCause;
         int[] next = {0};
         context.services().work().begin(work -> {
             int left = work;
             boolean isMore = false;
             try {
                 for (; left > 0 && next[0] < consumers.size(); left -= cost) {
-                    consumers.get(next[0]++).purged(filter, from, to, store.firstSequence());
+                    consumers.get(next[0]++).purged(filter, from, to, store.firstSequence(), cause);
                 }
                 isMore = next[0] < consumers.size();
             } finally {

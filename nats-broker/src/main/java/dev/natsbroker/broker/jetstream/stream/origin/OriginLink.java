@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.StreamConsumerSource;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.rules.LossRules;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
@@ -13,10 +14,13 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.SizeNotice;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +67,8 @@ abstract class OriginLink {
     /** Why the next message of the origin is not stored. It outlasts the connections that try again. */
     private @Nullable ApiError obstacle;
 
+    private long missed;
+    private @Nullable Instant lastMissed;
     private int fails;
     private boolean asked;
     private long askedNanos;
@@ -212,14 +218,36 @@ abstract class OriginLink {
         String subject = durable == null ? answer.deliverSubject() : durable.deliverSubject();
         heardNanos = now();
         heard = true;
+        long before = originSequence;
         if (!connected(answer, identity)) {
             failed(setupFailed("no space left on device"));
             return;
         }
+        countGapAfter(before);
         byte[] own = consumer;
         deliveries =
                 context.host().subscribe(subject, null, context.host().withinShare(message -> received(own, message)));
         health = timers().after(OriginRequest.STALLED_NANOS, this::checkHealth);
+    }
+
+    /** Under a filter, which a configured consumer may have too, the messages in a gap may have been of other subjects. */
+    private void countGapAfter(long before) {
+        boolean takesAll = source.consumer() == null
+                && (source.filterSubject().isEmpty() || source.filterSubject().equals(">"))
+                && source.subjectTransforms().stream()
+                        .allMatch(
+                                each -> each.source().isEmpty() || each.source().equals(">"));
+        if (before > 0 && originSequence > before && takesAll && !LossRules.holdsState(source.name())) {
+            long gap = originSequence - before;
+            context.refused(
+                    Level.WARN,
+                    RefusalCause.MESSAGE_MISSED,
+                    "has missed up to " + gap + " messages that '" + source.name()
+                            + "' removed while it was not connected",
+                    gap);
+            missed += gap;
+            lastMissed = context.services().clock().now();
+        }
     }
 
     private void checkHealth() {
@@ -397,7 +425,9 @@ abstract class OriginLink {
                 heard ? now() - heardNanos : -1,
                 problem(),
                 source.filterSubject(),
-                source.subjectTransforms());
+                source.subjectTransforms(),
+                missed,
+                lastMissed);
     }
 
     private @Nullable ApiError problem() {

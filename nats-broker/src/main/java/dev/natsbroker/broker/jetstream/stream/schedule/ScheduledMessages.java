@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -77,7 +78,7 @@ public final class ScheduledMessages {
         }
         byte[] scheduler = from.copy(PublishHeader.SCHEDULER);
         if (scheduler.length > 0 && store.countOf(scheduler, 0, scheduler.length) > 0) {
-            purges.begin(scheduler, sequence + 1, 0);
+            purges.begin(scheduler, sequence + 1, 0, MissCause.ROLLUP);
         }
     }
 

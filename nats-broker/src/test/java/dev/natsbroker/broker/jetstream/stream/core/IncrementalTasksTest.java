@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfigBuilder;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -451,10 +453,16 @@ class IncrementalTasksTest {
         public void committed(long sequence) {}
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {}
+        public void removed(
+                long sequence,
+                byte[] subject,
+                int subjectOffset,
+                int subjectLength,
+                long bytes,
+                @Nullable MissCause cause) {}
 
         @Override
-        public void purged(byte[] filter, long fromSequence, long toSequence, long first) {
+        public void purged(byte[] filter, long fromSequence, long toSequence, long first, MissCause cause) {
             purges.incrementAndGet();
         }
 

@@ -2,10 +2,12 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A message visits only the consumers that it matches. */
@@ -72,12 +74,18 @@ class StreamListenersTest {
         }
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
+        public void removed(
+                long sequence,
+                byte[] subject,
+                int subjectOffset,
+                int subjectLength,
+                long bytes,
+                @Nullable MissCause cause) {
             calls.add("removed " + sequence);
         }
 
         @Override
-        public void purged(byte[] purged, long fromSequence, long toSequence, long first) {}
+        public void purged(byte[] purged, long fromSequence, long toSequence, long first, MissCause cause) {}
 
         @Override
         public boolean isInterestedIn(byte[] subject, int offset, int length) {
