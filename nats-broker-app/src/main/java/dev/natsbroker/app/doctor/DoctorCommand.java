@@ -28,7 +28,7 @@ public final class DoctorCommand {
                 --server-tlsfirst        TLS handshake before the server's INFO
                 --monitor URL[,URL]      Asks the monitoring port of each of these servers; http://HOST:PORT or https://...
 
-            Exit status: 2 for a problem; else 3 if something was not checked, or for a wrong command line; else 1 for a warning; else 0.
+            Exit status: 2 for a problem; else 3 if something was not checked, or for a wrong command line; else 1 for a warning; else 0. Silenced findings do not count.
             """;
 
     private static final Pattern WITH_VALUE =

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -51,10 +52,19 @@ final class HttpInquiry {
                 "Add its monitoring port to --monitor, or use --server with a user of the system account.");
     }
 
+    /** On a slow machine, the first request may time out while this process still loads its classes. */
+    private HttpResponse<byte[]> get(URI page) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(page).timeout(TIMEOUT).build();
+        try {
+            return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+        } catch (HttpTimeoutException e) {
+            return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+        }
+    }
+
     private void ask(String url) throws IOException, InterruptedException {
         URI page = URI.create(url + (url.endsWith("/") ? "" : "/") + "findingsz");
-        HttpResponse<byte[]> response = http.send(
-                HttpRequest.newBuilder(page).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofByteArray());
+        HttpResponse<byte[]> response = get(page);
         JsonNode findings = response.statusCode() == OK ? GoJson.tree(response.body()) : null;
         if (findings != null && findings.has("findings")) {
             report.add(findings);

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -20,6 +22,8 @@ record NatsInquiry(Endpoint endpoint, Report report) {
 
     /** Nobody says how many servers there are, so the distant ones get this long. */
     private static final Duration QUIET = Duration.ofSeconds(1);
+
+    private static final Duration ROUND_TRIP_MAX = Duration.ofSeconds(10);
 
     @SuppressWarnings("try") // closing a connection may be interrupted, which this method passes on
     void run() throws InterruptedException {
@@ -52,16 +56,40 @@ record NatsInquiry(Endpoint endpoint, Report report) {
         connection.publish(
                 "$SYS.REQ.ACCOUNT.PING.STATZ", inbox, "{\"include_unused\":true}".getBytes(StandardCharsets.UTF_8));
         connection.publish("$SYS.REQ.ACCOUNT.PING.FINDINGSZ", inbox, new byte[0]);
+        catchUp(connection, responses);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            Message response = responses.nextMessage(QUIET);
-            if (response == null && report.isComplete()) {
-                return;
-            }
-            if (response != null && !response.isStatusMessage()) {
-                read(response.getData());
-            }
+        boolean isLate;
+        boolean isQuiet;
+        do {
+            isLate = System.nanoTime() - deadline >= 0;
+            isQuiet = !read(responses.nextMessage(QUIET));
+            isQuiet &= catchUp(connection, responses) == 0;
+        } while (!isLate && !(isQuiet && report.isComplete()));
+    }
+
+    /**
+     * Reads all that the server has sent so far, and returns how much that was. On a slow machine, time passes while responses wait in the
+     * socket.
+     */
+    private long catchUp(Connection connection, Subscription responses) throws InterruptedException {
+        try {
+            connection.flush(ROUND_TRIP_MAX);
+        } catch (TimeoutException e) {
+            // The server has stopped responding; what it has sent before still counts.
         }
+        long received = responses.getPendingMessageCount();
+        for (long i = 0; i < received; i++) {
+            read(responses.nextMessage(QUIET));
+        }
+        return received;
+    }
+
+    /** Returns whether there was a response. */
+    private boolean read(@Nullable Message response) {
+        if (response != null && !response.isStatusMessage()) {
+            read(response.getData());
+        }
+        return response != null;
     }
 
     private void read(byte[] body) {

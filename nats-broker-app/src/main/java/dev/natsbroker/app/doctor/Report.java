@@ -33,6 +33,9 @@ final class Report {
     }
 
     private final Map<String, Entry> entries = new LinkedHashMap<>();
+    /** The lines of the silenced findings, by id. */
+    private final Map<String, List<String>> silenced = new LinkedHashMap<>();
+
     private final SortedSet<String> reported = new TreeSet<>();
     private final SortedSet<String> expected = new TreeSet<>();
     private String time = "";
@@ -49,10 +52,21 @@ final class Report {
                     entryOf(finding),
                     (first, other) -> other.rank() < first.rank() ? other : first);
         }
+        page.path("silenced")
+                .forEach(finding -> silenced.put(finding.path("id").asString(""), linesOfSilenced(finding)));
         int omitted = page.path("total").asInt(0) - page.path("findings").size();
         if (omitted > 0) {
             unchecked(omitted + " more findings of " + server, "They are too many.", "Mend these, and check again.");
         }
+    }
+
+    private static List<String> linesOfSilenced(JsonNode finding) {
+        Entry entry = entryOf(finding);
+        return List.of(
+                "",
+                "SILENCED  " + entry.title,
+                "  Account: " + entry.account,
+                "  Reason:  " + finding.path("reason").asString(""));
     }
 
     private static Entry entryOf(JsonNode finding) {
@@ -113,12 +127,16 @@ final class Report {
                         ? "No server has reported."
                         : "Findings of " + String.join(", ", reported) + " at " + time);
         entries.values().stream().sorted(Comparator.comparingInt(Entry::rank)).forEach(entry -> describe(entry, lines));
+        silenced.values().forEach(lines::addAll);
         lines.add("");
         lines.add(
                 entries.isEmpty()
                         ? "All is well."
                         : "Problems: " + count("problem") + ", warnings: " + count("warning") + ", not checked: "
                                 + count("unchecked"));
+        if (!silenced.isEmpty()) {
+            lines.add("Silenced: " + silenced.size());
+        }
         lines.forEach(line -> out.println(CONTROL.matcher(UrlSecrets.hide(line)).replaceAll("?")));
     }
 

@@ -8,6 +8,8 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.NKey;
 import io.nats.client.Nats;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StreamConfiguration;
@@ -15,8 +17,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +94,15 @@ class DoctorCommandTest {
             assertThat(printed())
                     .contains("PROBLEM  Stream S uses 100% of its message limit", "Account: APP", "Remedy:")
                     .doesNotContain("s3cr3t");
+
+            JetStreamManagement streams = app.jetStreamManagement();
+            streams.updateStream(
+                    StreamConfiguration.builder(streams.getStreamInfo("S").getConfiguration())
+                            .metadata(Map.of("broker.silence.stream_limit", "the first five win"))
+                            .build());
+            assertThat(doctor("--monitor", monitor)).as(this::printed).isZero();
+            assertThat(printed())
+                    .contains("SILENCED  Stream S uses 100%", "Reason:  the first five win", "Silenced: 1");
         }
     }
 
@@ -119,6 +132,27 @@ class DoctorCommandTest {
             assertThat(printed()).contains("Not checked: server b?", "status 404");
         } finally {
             stub.stop(0);
+        }
+    }
+
+    @Test
+    void shouldSignInWithASeedThatWindowsHasSavedAndNameAFileThatHasNone() throws Exception {
+        NKey key = NKey.createUser(null);
+        String conf = "listen: '127.0.0.1:-1', authorization { users: [{nkey: %s}] }"
+                .formatted(new String(key.getPublicKey()));
+        Path file = Files.writeString(
+                store.resolve("user.nk"), new String(key.getSeed()) + "\r\n", StandardCharsets.UTF_16);
+        try (NatsBroker broker = NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
+                .loadText(conf, BrokerOptions.defaults())
+                .options())) {
+            String url = "nats://127.0.0.1:" + broker.port();
+
+            assertThat(doctor("--server", url, "--server-nkey", file.toString()))
+                    .as(this::printed)
+                    .isZero();
+            assertThat(doctor("--server", url, "--server-creds", file.toString()))
+                    .isEqualTo(3);
+            assertThat(printed()).contains("--server-creds " + file + " is not a credentials file: it has no user JWT");
         }
     }
 
