@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.health;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.RoundTrips;
+import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
@@ -15,13 +16,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
  * Health indicator for one connection. Reports up while the server responds, out of service while the connection is draining, down while it is
  * not established, lost or closed, and unknown while it is not needed. Also down while a listener on the connection cannot consume.
- * Each check takes one round trip to the server.
+ * Each check takes one round trip to the server, in which it also asks what the consumers of JetStream listeners have missed.
  *
  * @since 0.1.0
  */
@@ -65,11 +67,39 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         if (connectionFactory.isDraining()) {
             builder.outOfService();
         } else if (status == Status.CONNECTED) {
+            Map<String, Supplier<@Nullable Map<String, Long>>> missed = askMissed();
             checkServer(builder, connection);
+            describeMissed(builder, missed);
             checkListeners(builder);
         } else {
             builder.down();
             describeLastError(builder, connection);
+        }
+    }
+
+    private Map<String, Supplier<@Nullable Map<String, Long>>> askMissed() {
+        Map<String, Supplier<@Nullable Map<String, Long>>> responses = new TreeMap<>();
+        for (NatsListenerContainer listener : listeners.get()) {
+            if (listener instanceof JetStreamListenerContainer jetStream
+                    && listener.getConnectionFactory() == connectionFactory) {
+                responses.put(listener.getId(), jetStream.askMissed());
+            }
+        }
+        return responses;
+    }
+
+    /** The status stays: a restart brings no message back, and would make a listener that is behind miss more. */
+    private static void describeMissed(
+            Health.Builder builder, Map<String, Supplier<@Nullable Map<String, Long>>> responses) {
+        Map<String, Map<String, Long>> missed = new TreeMap<>();
+        responses.forEach((listener, response) -> {
+            Map<String, Long> byCause = response.get();
+            if (byCause != null && !byCause.isEmpty()) {
+                missed.put(listener, byCause);
+            }
+        });
+        if (!missed.isEmpty()) {
+            builder.withDetail("missed", missed);
         }
     }
 

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.search.Search;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -71,6 +72,12 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 .description("Age of the oldest message pending for the listener")
                 .tags(tags)
                 .register(registry);
+        removeOfPredecessor("nats.listener.missed", tags);
+        Gauge.builder("nats.listener.missed", listener, each -> missed(measured(each)))
+                .baseUnit("messages")
+                .description("Messages that the listener's consumer has lost to a limit, or has given up")
+                .tags(tags)
+                .register(registry);
         countOfStream(listener, "nats.listener.acked", "Messages acknowledged", tags, JetStreamListenerState::acked);
         countOfStream(
                 listener,
@@ -112,6 +119,13 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
     private static double lag(ListenerSnapshot snapshot) {
         Long lag = snapshot.lag();
         return lag == null ? Double.NaN : lag.doubleValue();
+    }
+
+    private static double missed(JetStreamListenerContainer listener) {
+        Map<String, Long> missed = listener.askMissed().get();
+        return missed == null
+                ? Double.NaN
+                : missed.values().stream().mapToDouble(Long::doubleValue).sum();
     }
 
     private static double lagAge(ListenerSnapshot snapshot) {

@@ -135,6 +135,38 @@ class ListenerHealthTest {
         });
     }
 
+    static class Behind {
+        @JetStreamListener(id = "billing", stream = "SMALL", consumer = "billing")
+        void bill(String order) {}
+    }
+
+    @Test
+    void shouldShowWhatAListenerHasMissedAndStayUp() {
+        contextRunner
+                .withBean(Behind.class)
+                .withPropertyValues(
+                        "nats.jetstream.streams.SMALL.subjects=small", "nats.jetstream.streams.SMALL.max-messages=1")
+                .run(context -> {
+                    await().until(() -> gauge(context, "nats.listener.missed") == 0);
+                    assertThat(health(context).getDetails()).doesNotContainKey("missed");
+                    context.getBean(NatsListenerEndpointRegistry.class).stop("billing");
+
+                    for (int i = 0; i < 3; i++) {
+                        context.getBean(JetStreamOperations.class).publish("small", "tea");
+                    }
+                    context.getBean(NatsConnectionFactory.class)
+                            .getConnection()
+                            .jetStreamManagement()
+                            .purgeStream("SMALL");
+
+                    await().untilAsserted(() -> assertThat(
+                                    health(context).getDetails().get("missed"))
+                            .hasToString("{billing={max_msgs=2}}"));
+                    await().until(() -> gauge(context, "nats.listener.missed") == 2);
+                    awaitUp(context);
+                });
+    }
+
     @Test
     void shouldBeDownWhileAMethodHangs() {
         contextRunner

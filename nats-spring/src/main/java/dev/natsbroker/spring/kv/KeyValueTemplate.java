@@ -2,6 +2,7 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.bucket.Silences;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.LeaderWait;
@@ -14,6 +15,7 @@ import io.nats.client.KeyValueManagement;
 import io.nats.client.KeyValueOptions;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueStatus;
+import io.nats.client.api.StreamInfo;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -108,7 +110,11 @@ public final class KeyValueTemplate implements KeyValueOperations {
             if (e.getApiErrorCode() != ErrorCodes.STREAM_NAME_IN_USE) {
                 throw e;
             }
-            return management.update(configuration);
+            StreamInfo existing =
+                    management.getStatus(configuration.getBucketName()).getBackingStreamInfo();
+            return management.update(KeyValueConfiguration.builder(configuration)
+                    .metadata(Silences.keptIn(configuration.getMetadata(), existing))
+                    .build());
         }
     }
 

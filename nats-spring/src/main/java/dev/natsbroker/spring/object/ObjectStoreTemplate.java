@@ -3,6 +3,7 @@ package dev.natsbroker.spring.object;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.InvalidNameException;
+import dev.natsbroker.spring.bucket.Silences;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -12,6 +13,7 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.ObjectStoreOptions;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.ObjectStoreStatus;
+import io.nats.client.api.StreamConfiguration;
 import io.nats.client.support.NatsObjectStoreUtil;
 import java.io.IOException;
 import java.util.List;
@@ -63,7 +65,10 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
                 throw e;
             }
             JetStreamManagement management = target.connection().jetStreamManagement(target.options());
-            return new ObjectStoreStatus(management.updateStream(configuration.getBackingConfig()));
+            StreamConfiguration wanted = configuration.getBackingConfig();
+            return new ObjectStoreStatus(management.updateStream(StreamConfiguration.builder(wanted)
+                    .metadata(Silences.keptIn(wanted.getMetadata(), management.getStreamInfo(wanted.getName())))
+                    .build()));
         }
     }
 

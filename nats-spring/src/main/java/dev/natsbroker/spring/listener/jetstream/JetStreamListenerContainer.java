@@ -11,9 +11,12 @@ import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -252,6 +255,21 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
      */
     public boolean measureLag() {
         return lag.measure();
+    }
+
+    /**
+     * Asks the server what the consumer has missed, and returns what waits up to a second for the response: the counts by cause, or null if
+     * they are unknown. An ordered listener has a consumer, and so counts, only while it consumes.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public Supplier<@Nullable Map<String, Long>> askMissed() {
+        if (consumer.mode() == DeliveryMode.ORDERED && (isPaused() || !isRunning())) {
+            return () -> null;
+        }
+        lag.measureCounts();
+        return lag::missed;
     }
 
     @Override

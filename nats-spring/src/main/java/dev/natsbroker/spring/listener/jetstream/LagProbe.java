@@ -4,9 +4,15 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.support.JsonValue;
+import io.nats.client.support.JsonValueUtils;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,6 +35,9 @@ final class LagProbe {
     /** Longer than the limit, so that a scrape does not wait again for each meter. */
     private static final long REUSE_UNANSWERED_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** The causes of missed messages that are no loss, because a client has asked for the removal. */
+    private static final Set<String> ON_PURPOSE = Set.of("purge", "delete", "rollup");
+
     private final NatsConnectionFactory connections;
     private final String prefix;
     private final String stream;
@@ -49,9 +58,15 @@ final class LagProbe {
 
     private static final class Measurement {
         final long beganNanos = System.nanoTime();
+        final boolean hasAge;
+        final CompletableFuture<Map<String, Long>> missed = new CompletableFuture<>();
         final CompletableFuture<Long> messages = new CompletableFuture<>();
         final CompletableFuture<Duration> age = new CompletableFuture<>();
         volatile boolean unanswered;
+
+        Measurement(boolean hasAge) {
+            this.hasAge = hasAge;
+        }
 
         boolean isCurrent() {
             return System.nanoTime() - beganNanos
@@ -68,16 +83,25 @@ final class LagProbe {
 
     /** Begins a measurement, unless there is a current one or no connection; returns whether it did. Does not wait. */
     boolean measure() {
+        return measure(true);
+    }
+
+    /** The same without the age, for which the server sends a whole message. */
+    void measureCounts() {
+        measure(false);
+    }
+
+    private boolean measure(boolean withAge) {
         Connection connection = connections.getConnectionIfPresent();
         if (connection == null || connection.getStatus() != Connection.Status.CONNECTED) {
             last.set(null);
             return false;
         }
         Measurement before = last.get();
-        if (before != null && before.isCurrent()) {
+        if (before != null && before.isCurrent() && (before.hasAge || !withAge)) {
             return false;
         }
-        Measurement next = new Measurement();
+        Measurement next = new Measurement(withAge);
         if (!last.compareAndSet(before, next)) {
             return false;
         }
@@ -85,13 +109,17 @@ final class LagProbe {
         listener.consumer(queries)
                 .thenCompose(consumer -> {
                     next.messages.complete(count(consumer));
-                    return oldest(consumer, queries).thenAccept(oldest -> next.age.complete(age(oldest, consumer)));
+                    next.missed.complete(missedBy(consumer));
+                    CompletableFuture<Instant> first =
+                            withAge ? oldest(consumer, queries) : CompletableFuture.completedFuture(Instant.MAX);
+                    return first.thenAccept(oldest -> next.age.complete(age(oldest, consumer)));
                 })
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         log.debug("The lag of a listener on stream '{}' is unknown", stream, failure);
                         next.unanswered = failure.getCause() instanceof TimeoutException;
                         next.messages.completeExceptionally(failure);
+                        next.missed.completeExceptionally(failure);
                         next.age.completeExceptionally(failure);
                     }
                 });
@@ -101,6 +129,17 @@ final class LagProbe {
     /** Without acknowledgements, the server forgets a message that still waits in the listener. */
     private long count(ConsumerInfo consumer) {
         return consumer.getNumPending() + (isAcknowledged(consumer) ? consumer.getNumAckPending() : listener.held());
+    }
+
+    /** nats-server lacks the member. */
+    private static Map<String, Long> missedBy(ConsumerInfo consumer) {
+        Map<String, Long> missed = new TreeMap<>();
+        JsonValue causes = JsonValueUtils.readValue(consumer.getJv(), "missed");
+        for (JsonValue each : causes == null || causes.array == null ? List.<JsonValue>of() : causes.array) {
+            missed.put(JsonValueUtils.readString(each, "cause", ""), JsonValueUtils.readLong(each, "count", 0));
+        }
+        missed.keySet().removeAll(ON_PURPOSE);
+        return missed;
     }
 
     private CompletableFuture<Instant> oldest(ConsumerInfo consumer, LagQueries queries) {
@@ -136,6 +175,14 @@ final class LagProbe {
     Duration age() {
         Measurement current = current();
         return current == null ? null : await(current, current.age);
+    }
+
+    /** The messages that its consumer has missed by limits or given up, by cause; null if unknown. */
+    @Nullable
+    Map<String, Long> missed() {
+        measureCounts();
+        Measurement current = last.get();
+        return current == null ? null : await(current, current.missed);
     }
 
     private @Nullable Measurement current() {
