@@ -20,6 +20,7 @@ import {
   useUrlState,
 } from '../ui';
 import { type Diagnosis, diagnose } from './diagnosis';
+import { countMissed } from './missed';
 import { StateBadge } from './StateBadge';
 
 type Row = InfoRow<ConsumerInfo> & { stream: string; diagnosis?: Diagnosis };
@@ -50,6 +51,7 @@ const COLUMNS: Column<Row>[] = [
     optional: true,
     cell: ({ info }) => info && formatCount(info.num_redelivered),
   },
+  { title: 'Missed', kind: 'number', optional: true, cell: ({ info }) => info && formatCount(countMissed(info)) },
 ];
 
 export function ConsumerList({ stream }: { stream: string }) {

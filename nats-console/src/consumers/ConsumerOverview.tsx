@@ -6,6 +6,7 @@ import {
   Ago,
   Card,
   Chart,
+  type Column,
   Facts,
   formatCompact,
   formatCount,
@@ -15,13 +16,23 @@ import {
   path,
   Stat,
   Stats,
+  Table,
 } from '../ui';
+import { countMissed, describeCause, type Missed, missedOf } from './missed';
+
+const MISSED_COLUMNS: Column<Missed>[] = [
+  { title: 'Cause', kind: 'fill', cell: ({ cause }) => describeCause(cause) },
+  { title: 'Messages', kind: 'number', cell: ({ count }) => formatCount(count) },
+  { title: 'First', optional: true, cell: ({ first }) => <Ago time={first} /> },
+  { title: 'Last', cell: ({ last }) => <Ago time={last} /> },
+];
 
 export function ConsumerOverview({ info, history }: { info: ConsumerInfo; history: Sample<ConsumerInfo>[] }) {
   const { config } = info;
   const { max_deliver: deliveries = -1 } = config;
   const limit = Number(config.metadata?.['broker.in_force.parallel_keys'] ?? config.max_ack_pending ?? -1);
   const deadLetters = config.metadata?.['broker.in_force.dead_letter'];
+  const missed = countMissed(info);
   const samples = useLastHour(
     { stream: info.stream_name, consumer: info.name },
     history.map(({ time, value }) => ({
@@ -53,7 +64,13 @@ export function ConsumerOverview({ info, history }: { info: ConsumerInfo; histor
         ) : (
           <Stat label="Waiting pulls" value={formatCount(info.num_waiting)} />
         )}
+        {missed > 0 && <Stat label="Missed" value={formatCount(missed)} tone="warn" />}
       </Stats>
+      {missed > 0 && (
+        <Card title="Missed messages">
+          <Table label="Missed messages" columns={MISSED_COLUMNS} rows={missedOf(info)} rowKey={({ cause }) => cause} />
+        </Card>
+      )}
       <div className="columns">
         <Card title="Lag in messages">
           <Chart label="Lag over time" samples={samples} series={lag} format={formatCompact} />

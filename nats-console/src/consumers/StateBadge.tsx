@@ -8,6 +8,8 @@ export const CONSUMER_STATES: Record<Diagnosis['state'], { label: string; tone: 
   unknown: { label: 'Unknown', tone: 'neutral' },
   warning: { label: 'Warning', tone: 'warn' },
   failing: { label: 'Failing', tone: 'bad' },
+  losing: { label: 'Losing messages', tone: 'bad' },
+  silenced: { label: 'Silenced', tone: 'neutral' },
   stuck: { label: 'Stuck', tone: 'bad' },
 };
 

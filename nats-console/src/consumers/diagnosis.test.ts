@@ -5,8 +5,8 @@ import { diagnose } from './diagnosis';
 
 const info = { name: 'C', num_pending: 0, num_ack_pending: 0, cluster: { leader: 'a' } } as ConsumerInfo;
 const failing = { consumer: 'C', kind: 'consumer_failing', severity: 'problem', cause: 'All failed.' } as Finding;
-const stateOf = (findings: Finding[], checked: string[]) =>
-  diagnose(info, { report: { findings, checked }, error: null }).state;
+const stateOf = (findings: Finding[], checked: string[], silenced: Finding[] = []) =>
+  diagnose(info, { report: { findings, checked, silenced }, error: null }).state;
 
 test('a consumer without a backlog is failing if its server says so', () => {
   expect(stateOf([failing], ['a'])).toBe('failing');
@@ -17,4 +17,11 @@ test('the state is unknown until its leader has reported', () => {
   expect(stateOf([], ['b'])).toBe('unknown');
   expect(stateOf([{ severity: 'unchecked', server: 'a' } as Finding], ['a'])).toBe('unknown');
   expect(diagnose(info, { error: new Error('timeout') }).state).toBe('unknown');
+});
+
+test('a consumer that misses messages is not working, unless that is silenced', () => {
+  const missed = { ...failing, kind: 'consumer_missed' };
+
+  expect(stateOf([missed], ['a'])).toBe('losing');
+  expect(stateOf([], ['a'], [missed])).toBe('silenced');
 });

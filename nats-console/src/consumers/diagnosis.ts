@@ -4,10 +4,13 @@ import type { LiveFindings } from '../overview/use-findings';
 import { plural } from '../ui/format';
 
 export interface Diagnosis {
-  state: 'ok' | 'idle' | 'paused' | 'warning' | 'stuck' | 'failing' | 'unknown';
+  state: 'ok' | 'idle' | 'paused' | 'warning' | 'stuck' | 'failing' | 'losing' | 'silenced' | 'unknown';
   sentence: string;
   advice: string;
 }
+
+const PROBLEMS: Record<string, Diagnosis['state']> = { consumer_failing: 'failing', consumer_missed: 'losing' };
+const HAVE_COUNT_IN_TITLE = ['consumer_missed', 'consumer_gave_up'];
 
 /** Words what the server has found about a consumer, in the findings of its stream. Nothing is judged here. */
 export function diagnose(info: ConsumerInfo, { report, error }: LiveFindings): Diagnosis {
@@ -15,9 +18,9 @@ export function diagnose(info: ConsumerInfo, { report, error }: LiveFindings): D
   if (!report) return plain('unknown', 'Checking.');
   const finding = report.findings.find(({ consumer }) => consumer === info.name);
   if (finding) {
-    const problem = finding.kind === 'consumer_failing' ? 'failing' : 'stuck';
-    const state = finding.severity === 'problem' ? problem : 'warning';
-    return { state, sentence: finding.cause, advice: finding.remedy };
+    const state = finding.severity === 'problem' ? (PROBLEMS[finding.kind] ?? 'stuck') : 'warning';
+    const sentence = HAVE_COUNT_IN_TITLE.includes(finding.kind) ? `${finding.title}. ${finding.cause}` : finding.cause;
+    return { state, sentence, advice: finding.remedy };
   }
   if (info.paused) {
     const sentence = `Paused, with ${plural(info.num_pending, 'message')} to deliver.`;
@@ -29,6 +32,8 @@ export function diagnose(info: ConsumerInfo, { report, error }: LiveFindings): D
   );
   if (gap) return plain('unknown', `${gap.title}. ${gap.cause}`);
   if (leader && !report.checked.includes(leader)) return plain('unknown', `Not checked: ${leader} has not reported.`);
+  const silenced = report.silenced.find(({ consumer }) => consumer === info.name);
+  if (silenced) return { state: 'silenced', sentence: `${silenced.title}.`, advice: `Silenced: ${silenced.reason}` };
   const backlog = info.num_pending + info.num_ack_pending;
   return backlog > 0
     ? plain('ok', `${plural(backlog, 'message')} to process.`)

@@ -1,4 +1,4 @@
-import { CircleHelp, LoaderCircle } from 'lucide-react';
+import { BellOff, CircleHelp, LoaderCircle } from 'lucide-react';
 import { Link } from 'react-router';
 import { type Session, useSession } from '../nats';
 import { Ago, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
@@ -31,6 +31,7 @@ export function Health({ scope, errors }: { scope: string; errors: Record<string
         </div>
       </div>
       {findings.length > 0 && <Findings findings={findings} />}
+      {report && report.silenced.length > 0 && <Silenced findings={report.silenced} />}
     </section>
   );
 }
@@ -66,6 +67,27 @@ function Findings({ findings }: { findings: Finding[] }) {
             ))
         )}
       </footer>
+    </>
+  );
+}
+
+function Silenced({ findings }: { findings: Finding[] }) {
+  const [{ silenced: page }, update] = useUrlState({ silenced: '1' });
+  const session = useSession();
+  return (
+    <>
+      <ul aria-label="Silenced findings">
+        {pageOf(findings, page).map((finding) => (
+          <li key={finding.id} data-tone="neutral">
+            <BellOff role="img" aria-label="Silenced" />
+            <div>
+              <Link to={pageAbout(finding, session) ?? '/'}>{finding.title}</Link>
+              <p className="muted">Silenced: {finding.reason}</p>
+            </div>
+          </li>
+        ))}
+      </ul>
+      <Pager page={page} total={findings.length} onChange={(next) => update({ silenced: next })} />
     </>
   );
 }

@@ -29,3 +29,10 @@ test('names the servers that have not reported, and what was cut off', () => {
   expect(titles([page('a', [], { peers: ['frozen'] })], ['old'])).toEqual(['Not checked: old, frozen']);
   expect(titles([page('a', [], { total: 2 })])).toEqual(['Not checked: 2 more findings of a']);
 });
+
+test('keeps silenced findings apart', () => {
+  const report = merge([page('a', [], { silenced: [finding('x', 'problem')] }), page('old', [])], []);
+
+  expect(verdictOf(report.findings, false).title).toBe('All is well');
+  expect(report.silenced.map(({ id }) => id)).toEqual(['x']);
+});

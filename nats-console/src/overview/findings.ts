@@ -29,6 +29,8 @@ export interface Finding {
   cause: string;
   remedy: string;
   since?: string;
+  /** Why an operator has silenced it. */
+  reason?: string;
   /** The id of the server that has reported it. */
   reporter?: string;
 }
@@ -39,10 +41,14 @@ export interface Findingsz {
   peers: string[];
   total: number;
   findings: Finding[];
+  /** Servers up to 0.4.0 send none. */
+  silenced?: Finding[];
 }
 
 export interface Report {
   findings: Finding[];
+  /** They are shown, and count for nothing. */
+  silenced: Finding[];
   /** The servers that have sent all their findings. */
   checked: string[];
 }
@@ -64,6 +70,7 @@ export function merge(pages: Findingsz[], silent: string[]): Report {
   }
   return {
     findings: inOrder([...all, ...gaps]),
+    silenced: inOrder(pages.flatMap(({ silenced = [] }) => silenced)),
     checked: pages.filter((page) => !isCut(page)).map(({ server_name }) => server_name),
   };
 }

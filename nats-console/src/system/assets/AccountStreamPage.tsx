@@ -1,6 +1,7 @@
 import type { ConsumerInfo, PeerInfo } from '@nats-io/jetstream';
 import { useParams } from 'react-router';
 import { type Diagnosis, diagnose } from '../../consumers/diagnosis';
+import { countMissed } from '../../consumers/missed';
 import { CONSUMER_STATES } from '../../consumers/StateBadge';
 import { useHistory, useLive } from '../../nats';
 import { useFindings } from '../../overview/use-findings';
@@ -76,6 +77,7 @@ function Report({ report: { account, info, consumers } }: { report: StreamReport
     { title: 'To deliver', kind: 'number', cell: (each) => formatCount(each.num_pending) },
     { title: 'Unacknowledged', kind: 'number', optional: true, cell: (each) => formatCount(each.num_ack_pending) },
     { title: 'Redelivered', kind: 'number', optional: true, cell: (each) => formatCount(each.num_redelivered) },
+    { title: 'Missed', kind: 'number', optional: true, cell: (each) => formatCount(countMissed(each)) },
   ];
   const origins = mirror ? [mirror] : sources;
   return (
