@@ -189,6 +189,20 @@ class ConsumerFindingsTest {
         server.expectHealthy();
     }
 
+    @Test
+    void shouldFindTheConsumerOfDeadLettersWhoseStreamThisServerDoesNotLead() {
+        server.stream("DEAD", "");
+        server.jobs(1, DEAD_LETTERS);
+        server.work(1, 1, "+TERM");
+        server.awaitLast("DEAD", 1);
+        server.expect("warning dead_letters");
+
+        server.api("STREAM.DELETE.DEAD", "");
+        server.expectRemedy("ends 15 minutes after", "warning dead_letters");
+        server.pass(15 * 60);
+        server.expectHealthy();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"Create a stream", "make room"})
     void shouldFindDeadLettersThatNoStreamStores(String remedy) {

@@ -67,7 +67,8 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
             JetStreamManagement management = target.connection().jetStreamManagement(target.options());
             StreamConfiguration wanted = configuration.getBackingConfig();
             return new ObjectStoreStatus(management.updateStream(StreamConfiguration.builder(wanted)
-                    .metadata(Silences.keptIn(wanted.getMetadata(), management.getStreamInfo(wanted.getName())))
+                    .metadata(Silences.keptIn(
+                            wanted.getMetadata(), management.getStreamInfo(String.valueOf(wanted.getName()))))
                     .build()));
         }
     }

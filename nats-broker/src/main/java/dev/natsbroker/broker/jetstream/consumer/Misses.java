@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,7 @@ final class Misses {
         tally.inFlight++;
         inFlight.put(sequence, tally);
         if (inFlight.size() > Math.max(IN_FLIGHT_MIN, context.maxAckPending())) {
-            Tally oldest = inFlight.pollFirstEntry().getValue();
+            Tally oldest = Objects.requireNonNull(inFlight.pollFirstEntry()).getValue();
             oldest.inFlight--;
             oldest.lastCertainNanos = oldest.lastNanos;
         }
