@@ -2,6 +2,9 @@ package dev.natsbroker.broker.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import org.apiguardian.api.API;
 
 /**
  * An open file with positional access. Different threads may read and write concurrently. Interrupting a thread during I/O makes the JDK close
@@ -34,6 +37,26 @@ public interface DiskFile extends AutoCloseable {
      * @throws LostWritesException if the sync fails; it reports whether the disk was full
      */
     void force() throws IOException;
+
+    /**
+     * Whether {@code path} leads to this file, as far as that can be told. Writes to a file that was deleted or replaced still succeed.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default boolean isAt(Path path) {
+        return true;
+    }
+
+    /**
+     * The failure of a file that is not {@linkplain #isAt at} its path.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    static IOException displaced(Path path) {
+        return new FileSystemException(path.toString(), null, "deleted, moved or replaced while it was in use");
+    }
 
     @Override
     void close() throws IOException;

@@ -24,10 +24,9 @@ public final class LostWritesException extends IOException {
         return new LostWritesException(
                 isLackOfRoom
                         ? "there was no space for all that was written to " + path + reason
-                                + ", which the file system reports only now: free space or raise the quota, then restart the server"
+                                + ", which the file system reports only now: free space or raise the quota"
                         : path + " could not be synced" + reason
-                                + ": check the disk, and if it is a network file system its connection, space and quota, then"
-                                + " restart the server",
+                                + ": check the disk, and if it is a network file system its connection, space and quota",
                 isLackOfRoom,
                 cause);
     }

@@ -15,10 +15,12 @@ final class SystemDiskFile implements DiskFile {
 
     private final Path path;
     private final FileChannel channel;
+    private final FileIdentity identity;
 
     SystemDiskFile(Path path, FileChannel channel) {
         this.path = path;
         this.channel = channel;
+        this.identity = FileIdentity.of(path);
     }
 
     @Override
@@ -89,6 +91,11 @@ final class SystemDiskFile implements DiskFile {
         } catch (IOException e) {
             throw LostWritesException.of(path, e, DiskFullCheck.isCauseOfLoss(e, path));
         }
+    }
+
+    @Override
+    public boolean isAt(Path expected) {
+        return identity.isAt(expected);
     }
 
     @Override

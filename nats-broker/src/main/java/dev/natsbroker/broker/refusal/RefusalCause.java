@@ -109,6 +109,9 @@ public enum RefusalCause {
     STORE_FAILED(
             "has failed to store {message}",
             "Read the cause in the server's log, and let the publishers repeat the messages."),
+    NOT_LOADED(
+            "has had {failure} to read what is stored",
+            "Read the cause in the server's log, and restore the stream from a backup or create the consumer again."),
     MESSAGE_INVALID(
             "has refused {message} that its configuration does not allow",
             "Correct the publisher, or update the stream so that it allows them."),

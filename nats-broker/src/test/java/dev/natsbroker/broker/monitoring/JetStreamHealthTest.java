@@ -131,7 +131,7 @@ class JetStreamHealthTest {
             Await.until("the failure", () -> broker.get("/healthz").statusCode() == 503);
 
             // then
-            String error = "JetStream accepts no more writes to file streams until the server is restarted";
+            String error = "JetStream accepts no more writes to file streams until they are recovered";
             for (String query : List.of("", "?js-enabled-only=1", "?js-server-only=1")) {
                 assertHealth(broker, query, 503, "{\"status\":\"unavailable\",\"error\":\"" + error + "\"}");
             }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.NatsBrokerBuilder;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.conformance.LoopTurns;
@@ -38,13 +39,15 @@ public final class MonitoredBroker implements AutoCloseable {
     private final NatsBroker broker;
 
     private MonitoredBroker(UnaryOperator<BrokerOptionsBuilder> change, Disk disk) {
+        this(change, NatsBroker.builder().disk(disk));
+    }
+
+    MonitoredBroker(UnaryOperator<BrokerOptionsBuilder> change, NatsBrokerBuilder builder) {
         BrokerOptionsBuilder options =
                 BrokerOptions.builder().host("127.0.0.1").port(0).monitor(monitor -> monitor.httpPort(-1));
-        this.broker = NatsBroker.builder()
-                .options(change.apply(options).build())
+        this.broker = builder.options(change.apply(options).build())
                 .clock(clock)
                 .log(log)
-                .disk(disk)
                 .start();
     }
 

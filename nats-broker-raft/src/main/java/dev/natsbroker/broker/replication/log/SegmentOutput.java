@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 /** Appends to a segment file in whole pages, with direct I/O where supported. Owned by the log's writer. */
 final class SegmentOutput implements AutoCloseable {
@@ -12,21 +13,25 @@ final class SegmentOutput implements AutoCloseable {
     private static final int PAGE_SECTORS = 8;
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int SMALL_WRITE_BYTES = 64 << 10;
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     /** What a page of the device holds. */
     private final int pageBytes;
 
+    private final Path path;
     private final DiskFile file;
     private final ByteBuffer buffer;
     private long bufferStart;
     private long fileBytes;
+    private long checkedAt = System.nanoTime();
 
     /** @param buffer from {@link #newBuffer}; reused by successive outputs */
     SegmentOutput(Disk disk, Path path, ByteBuffer buffer) throws IOException {
         try (DiskFile made = disk.open(path)) {
             this.fileBytes = made.size();
         }
+        this.path = path;
         this.pageBytes = PAGE_SECTORS * disk.sectorBytes();
         DiskFile uncached = disk.openUncached(path, pageBytes);
         this.file = uncached == null ? disk.openExisting(path) : uncached;
@@ -52,6 +57,18 @@ final class SegmentOutput implements AutoCloseable {
     void sync() throws IOException {
         write();
         file.force();
+        requireInPlace();
+    }
+
+    /** A deleted file can still be synced. Looks once a second, so that a commit costs no further system call. */
+    private void requireInPlace() throws IOException {
+        long now = System.nanoTime();
+        if (now - checkedAt >= CHECK_NANOS) {
+            checkedAt = now;
+            if (!file.isAt(path)) {
+                throw DiskFile.displaced(path);
+            }
+        }
     }
 
     /** The last page stays in the buffer if it is not full, and is written again with what follows. */

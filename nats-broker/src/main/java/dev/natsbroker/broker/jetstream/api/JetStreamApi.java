@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
@@ -28,6 +29,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -303,7 +305,7 @@ public final class JetStreamApi {
                         Level.ERROR,
                         RefusalCause.INTERNAL_ERROR.of(
                                 "JetStream API request " + request.subject() + " failed: " + cause));
-        return JetStreamError.STREAM_GENERAL_ERROR.with(String.valueOf(cause));
+        return JetStreamError.STREAM_GENERAL_ERROR.with(FailureText.of(Objects.requireNonNull(cause)));
     }
 
     private void answer(ApiRequest request, ApiResponse response) {

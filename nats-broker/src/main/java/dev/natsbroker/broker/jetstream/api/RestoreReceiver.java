@@ -4,6 +4,7 @@ import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.events.StreamTransfer;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
+import dev.natsbroker.broker.jetstream.api.archive.ArchiveException;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveReader;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
@@ -13,6 +14,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -258,7 +260,9 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             problem = cause instanceof JetStreamException rejection
                     ? rejection.error()
                     : JetStreamError.STREAM_RESTORE.with(
-                            Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+                            cause instanceof ArchiveException
+                                    ? String.valueOf(cause.getMessage())
+                                    : FailureText.of(cause));
         }
     }
 

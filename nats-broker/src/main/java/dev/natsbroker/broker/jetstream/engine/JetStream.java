@@ -80,7 +80,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         this.lanes = setup.laneFactory().lanes();
         this.stores = new LaneStores(setup, lanes, root, heap, storageWatch);
         stores.limitBatches(options.limits().batch());
-        this.maintenance = new LaneMaintenance(setup, stores, storageWatch);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
         this.reserve = new SpaceReserve(plainDisk, root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
@@ -93,6 +92,13 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                         journal.withSyncPolicy(policy),
                         setup.storage().sync(),
                         reserve));
+        JournalRestart.Parts parts =
+                new JournalRestart.Parts(setup, root, stores, logs, accounts.values(), unwrittenMax);
+        this.maintenance = new LaneMaintenance(
+                setup,
+                stores,
+                storageWatch,
+                lanes.stream().map(lane -> new JournalRestart(parts, lane)).toList());
         this.activation = new StreamActivation(setup, stores);
     }
 

@@ -56,7 +56,7 @@ public final class JetStreamAccount {
     private final StreamRestores restores = new StreamRestores(this);
     private Runnable unsubscribeAcks = () -> {};
     private List<String> unreadable = List.of();
-    private boolean isDisabled;
+    private volatile boolean isDisabled;
     private volatile DeadLetterOrigins origins = DeadLetterOrigins.UNAVAILABLE;
 
     /** Creates an account without streams, with the given {@code limits}. */
@@ -120,6 +120,11 @@ public final class JetStreamAccount {
         isDisabled = true;
         unsubscribeAcks.run();
         restores.abortAll();
+    }
+
+    /** Whether it has not lost JetStream; callable from any thread. */
+    boolean isEnabled() {
+        return !isDisabled;
     }
 
     /** Fails if the account has lost JetStream, for requests that were accepted earlier. */

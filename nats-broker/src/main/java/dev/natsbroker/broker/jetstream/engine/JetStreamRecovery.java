@@ -12,7 +12,9 @@ import dev.natsbroker.broker.jetstream.store.file.StoreAsset;
 import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
 import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerStates;
 import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /**
  * Recovers stores: opens each stream as its last checkpoint left it, applies what the logs hold after that, and makes the result durable. Runs
@@ -75,7 +78,32 @@ final class JetStreamRecovery {
      */
     void run() throws IOException {
         boolean logsAreWhole = logs.scan();
+        root.unreachable().forEach(this::leaveOut);
         openAll(logsAreWhole);
+        replay(workers);
+    }
+
+    /**
+     * Recovers the streams of a lane whose log has failed at {@code position}, on the calling thread: all of them or none.
+     *
+     * @return their stores, by directory
+     */
+    Map<Path, FileStreamStore> runAgain(LaneResources lane, List<Path> directories, long position) throws IOException {
+        try {
+            boolean logsAreWhole = logs.scan();
+            logs.startBehind(position);
+            for (Path directory : directories) {
+                opened.add(read(directory, lane, logsAreWhole));
+            }
+            replay(task -> {});
+        } catch (IOException | RuntimeException e) {
+            opened.forEach(each -> each.store().abandon());
+            throw e;
+        }
+        return recovered.stream().collect(Collectors.toMap(Recovered::directory, Recovered::store));
+    }
+
+    private void replay(Executor helpers) throws IOException {
         Map<Long, StoreAsset> byAsset = new HashMap<>();
         opened.forEach(each -> byAsset.put(each.store().assetId(), each.store().asset()));
         RecoveryReport report = logs.replay(byAsset::get);
@@ -94,7 +122,7 @@ final class JetStreamRecovery {
             Path kept = root.keepJournal(logs.startPosition());
             log.warn("JetStream: a copy of the journal with the entries of unreadable streams is kept in " + kept);
         }
-        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), workers);
+        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), helpers);
         startPosition = logs.startPosition();
     }
 
@@ -120,16 +148,31 @@ final class JetStreamRecovery {
 
     private void open(Path directory, LaneResources lane, boolean logsAreWhole) {
         try {
-            FileStreamStore store = FileStreamStore.open(
-                    stores.fileContext(lane.local().commands()), directory, ConsumerStates.USUAL, logsAreWhole);
-            opened.add(new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane));
+            opened.add(read(directory, lane, logsAreWhole));
         } catch (UnreadableStoreException | GoJsonException e) {
             lane.streams().decrementAndGet();
-            unreadable.add(UnreadableStream.in(directory, String.valueOf(e.getMessage())));
-            log.error("JetStream: cannot read the stream in " + directory + ", it is left as it is: " + e.getMessage());
+            leaveOut(UnreadableStream.in(directory, String.valueOf(e.getMessage())));
         } catch (IOException e) {
             throw new CompletionException(e);
         }
+    }
+
+    private Recovered read(Path directory, LaneResources lane, boolean logsAreWhole) throws IOException {
+        FileStreamStore store = FileStreamStore.open(
+                stores.fileContext(lane.local().commands()), directory, ConsumerStates.USUAL, logsAreWhole);
+        return new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane);
+    }
+
+    private void leaveOut(UnreadableStream stream) {
+        unreadable.add(stream);
+        log.error("JetStream: cannot read the stream in " + stream.directory() + ", it is left as it is: "
+                + stream.problem());
+        log.refused(
+                Level.DEBUG,
+                RefusalCause.NOT_LOADED
+                        .of("The stream cannot be read")
+                        .in(stream.account())
+                        .ofStream(stream.name()));
     }
 
     private void report(RecoveryReport report) {

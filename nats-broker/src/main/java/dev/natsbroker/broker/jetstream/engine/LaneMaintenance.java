@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Maintains all streams of a lane: periodically while the server runs, and at shutdown. Thread-safe; the work runs on the lane. */
-record LaneMaintenance(JetStreamSetup setup, LaneStores stores, StorageWatch storageWatch) {
+record LaneMaintenance(
+        JetStreamSetup setup, LaneStores stores, StorageWatch storageWatch, List<JournalRestart> restarts) {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -33,10 +34,11 @@ record LaneMaintenance(JetStreamSetup setup, LaneStores stores, StorageWatch sto
         stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), setup.log()));
     }
 
-    /** Notifies the streams when the wall clock has jumped, and the operator when the disk is full. */
+    /** Notifies the streams when the wall clock has jumped, and the operator when the disk is full. Looks after the journal. */
     private void watch(LaneResources lane, ClockWatch wallClock) {
         lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, wallClock));
         storageWatch.lookAtDisk(lane);
+        lane.lane().runSafely(restarts.get(lane.number())::review);
         if (wallClock.movedNanos() != 0) {
             stores.placedOn(lane).forEach(stream -> lane.lane().runSafely(stream::clockSet));
         }
@@ -50,6 +52,7 @@ record LaneMaintenance(JetStreamSetup setup, LaneStores stores, StorageWatch sto
     }
 
     private void close(LaneResources lane, CompletableFuture<Void> closed) {
+        restarts.get(lane.number()).stop();
         List<Stream> streams = stores.placedOn(lane);
         streams.sort(Comparator.comparing(
                 stream -> stream.host().account() + ' ' + stream.config().name()));

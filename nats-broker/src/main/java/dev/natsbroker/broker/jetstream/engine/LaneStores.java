@@ -31,7 +31,10 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,6 +63,9 @@ final class LaneStores implements StreamStores {
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
+    /** The copies of streams in local journals. A stream of a standalone server has none before it is first stopped. */
+    private final Map<StreamStorage, StreamReplica> copies = new ConcurrentHashMap<>();
+
     private volatile Supplier<@Nullable String> olderServer = () -> null;
     private volatile Supplier<ProducerSupport> producerSupport = () -> ProducerSupport.COMPLETE;
     private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
@@ -157,7 +163,7 @@ final class LaneStores implements StreamStores {
         LaneLog log = lane.local();
         if (!log.takesStreams()) {
             throw JetStreamError.STREAM_STORE_FAILED.toException(
-                    "the store has failed and rejects every change until the server is restarted: see its log");
+                    "the store has failed and rejects every change until it is recovered: see the server's log");
         }
         try {
             root.makeAccount(account);
@@ -223,6 +229,7 @@ final class LaneStores implements StreamStores {
         if (storage == null) {
             return CompletableFuture.completedFuture(null);
         }
+        copies.remove(storage);
         storage.lane().streams().decrementAndGet();
         return storage.lane().lane().ask(() -> {
             storage.delete();
@@ -253,6 +260,58 @@ final class LaneStores implements StreamStores {
     /** The stopped streams on {@code lane}. */
     List<StreamReplica> stoppedOn(LaneResources lane) {
         return stopped.stream().filter(copy -> copy.storage().lane() == lane).toList();
+    }
+
+    /** Records the copy that has {@code storage} now, or with null that there is none. */
+    void holds(StreamStorage storage, @Nullable StreamReplica copy) {
+        if (copy == null) {
+            copies.remove(storage);
+        } else if (storage instanceof FileStorage && !storage.isReplicated()) {
+            copies.put(storage, copy);
+        }
+    }
+
+    /** The storage of all streams that write to the journal of {@code lane}, whether they run or not. */
+    List<FileStorage> journaledOn(LaneResources lane) {
+        Set<StreamStorage> all = new HashSet<>(placed.values());
+        all.addAll(copies.keySet());
+        return all.stream()
+                .filter(storage -> storage instanceof FileStorage files && files.log() == lane.local())
+                .map(FileStorage.class::cast)
+                .toList();
+    }
+
+    /**
+     * The copies of the streams that {@link #journaledOn} finds. Called on that lane.
+     *
+     * @throws IllegalStateException if one runs but is not in the registry of one of the {@code accounts}
+     */
+    List<StreamReplica> copiesOn(LaneResources lane, Collection<JetStreamAccount> accounts) {
+        Map<StreamStorage, StreamEntry> entries = new HashMap<>();
+        for (JetStreamAccount account : accounts) {
+            for (StreamEntry entry : account.snapshot()) {
+                Stream stream = entry.stream();
+                StreamStorage storage = stream == null ? null : placed.get(stream);
+                if (storage != null) {
+                    entries.put(storage, entry);
+                }
+            }
+        }
+        return journaledOn(lane).stream()
+                .map(storage -> copyOf(storage, entries.get(storage)))
+                .toList();
+    }
+
+    private StreamReplica copyOf(FileStorage storage, @Nullable StreamEntry entry) {
+        StreamConsumers consumers = entry == null ? null : entry.consumers();
+        StreamReplica known = copies.get(storage);
+        if (known != null && (entry != null || known.stream() == null)) {
+            return known;
+        }
+        if (entry == null || consumers == null) {
+            throw new IllegalStateException("stream " + storage.store().name() + " is being created or deleted");
+        }
+        return StreamReplica.ofRunning(this, entry, consumers);
     }
 
     /** The streams on {@code lane}. */

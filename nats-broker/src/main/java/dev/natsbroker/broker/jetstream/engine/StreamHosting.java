@@ -128,8 +128,8 @@ public final class StreamHosting {
 
     /** Deletes a stream that this server holds alone; {@code livesOn} if it has another copy. */
     public CompletableFuture<Boolean> delete(StreamReplica copy, boolean livesOn) {
-        StreamStorage storage = copy.storage();
-        return storage.lane().lane().ask(() -> {
+        return copy.storage().lane().lane().ask(() -> {
+            StreamStorage storage = copy.storage(); // a recovery may have replaced it meanwhile
             copy.close(true);
             storage.delete();
             if (livesOn) { // this journal would not learn of its erasures

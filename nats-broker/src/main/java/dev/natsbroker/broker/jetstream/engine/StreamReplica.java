@@ -13,9 +13,11 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamReplica {
 
     private final LaneStores stores;
-    private final StreamStorage storage;
+    private volatile StreamStorage storage;
     private final String account;
     private final String name;
     private final Instant created;
@@ -44,6 +46,10 @@ public final class StreamReplica {
     private List<StoppedConsumer> unstored = List.of();
 
     private boolean isClosed;
+    /** Whether its store is abandoned, and waits for a recovery. */
+    private boolean isSuspended;
+
+    private Supplier<@Nullable ClusterInfo> servers = LaneStores.NO_CLUSTER;
 
     StreamReplica(LaneStores stores, StreamStorage storage, StreamDefinition definition) {
         this.stores = stores;
@@ -53,25 +59,32 @@ public final class StreamReplica {
         this.created = definition.created();
         this.isMemory = definition.config().storage() == StorageType.MEMORY;
         this.assignment = definition.assignment();
+        stores.holds(storage, this);
     }
 
     /** A stopped stream whose store was opened for its lane's journal. Thread-safe. */
     static StreamReplica ofRecovered(LaneStores stores, JetStreamRecovery.Recovered recovered) {
         FileStorage storage = new FileStorage(recovered.lane(), recovered.lane().local(), recovered.store());
         StreamReplica copy = new StreamReplica(stores, storage, recovered.definition());
-        copy.change(() -> storage.begin(copy.definition().config()));
+        copy.change(() -> copy.storage.begin(copy.definition().config()));
         return copy;
     }
 
     /** Stops a stream of a registry. Called on the control lane. */
     static CompletableFuture<StreamReplica> ofStopped(LaneStores stores, StreamEntry running) {
         return running.ask(consumers -> {
-            StreamStorage storage = stores.storageOf(consumers.stream());
-            StreamReplica copy = new StreamReplica(stores, storage, storage.definition());
-            copy.runs(running, consumers);
+            StreamReplica copy = ofRunning(stores, running, consumers);
             copy.stop();
             return copy;
         });
+    }
+
+    /** The copy of a stream of a registry. Called on the stream's lane. */
+    static StreamReplica ofRunning(LaneStores stores, StreamEntry running, StreamConsumers consumers) {
+        StreamStorage storage = stores.storageOf(consumers.stream());
+        StreamReplica copy = new StreamReplica(stores, storage, storage.definition());
+        copy.runs(running, consumers);
+        return copy;
     }
 
     /** The name of the account; callable from any thread. */
@@ -117,7 +130,7 @@ public final class StreamReplica {
     /** Runs {@code work} on the lane; the future completes there, once all that the copy holds then is durable. Thread-safe. */
     public <T> CompletableFuture<T> ask(Supplier<T> work) {
         return storage.lane().lane().submit(() -> {
-            if (isClosed) {
+            if (isClosed || isSuspended) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
             T result = work.get();
@@ -151,6 +164,8 @@ public final class StreamReplica {
     /** Starts the stream, and adds it to its account's registry. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
         requireComplete();
+        StreamEntry replaced = entry;
+        servers = cluster;
         StreamDefinition definition = definition();
         StreamEntry made = new StreamEntry(owner, definition.config(), created);
         Stream stream = stores.place(storage, owner, definition, cluster);
@@ -161,10 +176,18 @@ public final class StreamReplica {
             stream.start();
 
         } catch (RuntimeException e) {
-            stop();
+            if (replaced == null) {
+                stop();
+            } else {
+                halt(this::resign);
+                entry = replaced;
+            }
             throw e;
         }
         owner.context().lane().execute(() -> {
+            if (replaced != null) {
+                owner.forget(replaced); // in the same task, so that no request finds the stream missing
+            }
             owner.register(made);
             made.opened(stream, consumers);
         });
@@ -203,13 +226,51 @@ public final class StreamReplica {
 
     /** Stops the stream if it runs; it can be started again, here or elsewhere. */
     public void stop() {
-        end(consumers -> unstored = consumers.resign().stream()
-                .filter(kept -> kept.store() == ConsumerStore.NONE
-                        && !kept.definition().config().direct())
-                .toList());
+        end(this::resign);
         if (!isClosed && !storage.isReplicated()) {
             stores.stopped().add(this);
         }
+    }
+
+    private void resign(StreamConsumers consumers) {
+        unstored = consumers.resign().stream()
+                .filter(kept -> kept.store() == ConsumerStore.NONE
+                        && !kept.definition().config().direct())
+                .toList();
+    }
+
+    /** Stops the stream and gives up its store, whose log has failed. It stays in the registry, where requests fail with 10008. */
+    void suspend() {
+        if (!isSuspended) {
+            isSuspended = true;
+            stores.stopped().remove(this);
+            halt(this::resign);
+            storage.lane().lane().runSafely(fileStore()::abandon);
+        }
+    }
+
+    /** Continues with the recovered store; the stream runs again if it did. */
+    void resume(FileStorage recovered) {
+        stores.holds(storage, null);
+        storage = recovered;
+        stores.holds(recovered, this);
+        isSuspended = false;
+        recovered.begin(definition().config());
+        StreamEntry registered = entry;
+        if (registered != null && registered.account().isEnabled()) {
+            start(registered.account(), servers);
+        } else {
+            stop();
+        }
+    }
+
+    /** Where a file stream is stored. */
+    Path directory() {
+        return fileStore().directory();
+    }
+
+    private FileStreamStore fileStore() {
+        return ((FileStorage) storage).store();
     }
 
     /**
@@ -219,22 +280,32 @@ public final class StreamReplica {
      */
     public void close(boolean isDeleted) {
         isClosed = true;
+        stores.holds(storage, null);
         stores.stopped().remove(this);
         end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
     }
 
     private void end(Consumer<StreamConsumers> how) {
-        StreamConsumers consumers = running;
         StreamEntry registered = entry;
-        if (consumers == null || registered == null) {
-            return;
+        if (registered != null) {
+            registered
+                    .account()
+                    .context()
+                    .lane()
+                    .execute(() -> registered.account().forget(registered));
+            entry = null;
+            halt(how);
         }
-        running = null;
-        registered.account().context().lane().execute(() -> registered.account().forget(registered));
-        entry = null;
-        storage.lane().lane().runSafely(() -> how.accept(consumers));
-        stores.forget(consumers.stream());
-        store().onRemoval(RemovalListener.NOBODY);
+    }
+
+    private void halt(Consumer<StreamConsumers> how) {
+        StreamConsumers consumers = running;
+        if (consumers != null) {
+            running = null;
+            storage.lane().lane().runSafely(() -> how.accept(consumers));
+            stores.forget(consumers.stream());
+            store().onRemoval(RemovalListener.NOBODY);
+        }
     }
 
     /** The consumers of a stream that does not run. */

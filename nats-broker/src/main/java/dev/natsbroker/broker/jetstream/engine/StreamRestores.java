@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -92,7 +93,7 @@ public final class StreamRestores {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof JetStreamException rejection
                 ? rejection
-                : JetStreamError.STREAM_RESTORE.toException(String.valueOf(cause));
+                : JetStreamError.STREAM_RESTORE.toException(FailureText.of(cause));
     }
 
     /** Aborts a restore and discards its data. */

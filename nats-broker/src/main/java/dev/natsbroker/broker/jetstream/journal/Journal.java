@@ -178,6 +178,16 @@ public final class Journal implements SharedLog {
         return status.hasFailed();
     }
 
+    @Override
+    public @Nullable Path displacedFile() {
+        return status.isClosed() ? null : files.displaced();
+    }
+
+    @Override
+    public void fail(String operation, Throwable cause) {
+        status.fail(operation, cause);
+    }
+
     // --- Completions of background work, on the lane. A close may be waiting for any of them.
 
     private void onForced(long forced) {

@@ -98,6 +98,10 @@ final class JournalFile {
         return id;
     }
 
+    boolean isInPlace() {
+        return file.isAt(path);
+    }
+
     long capacity() {
         return capacity;
     }

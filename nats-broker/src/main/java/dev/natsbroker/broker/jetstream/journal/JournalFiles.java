@@ -81,6 +81,17 @@ final class JournalFiles {
         return BlockFormat.pageBytes(disk);
     }
 
+    /** The path of a file in use that leads to it no longer, or null. */
+    @Nullable
+    Path displaced() {
+        for (JournalFile file : inUse) {
+            if (!file.isInPlace()) {
+                return directory.resolve(file.id().name(BlockFormat.IN_USE));
+            }
+        }
+        return null;
+    }
+
     int inUseCount() {
         return inUse.size();
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class JournalRecovery implements LogRecovery {
 
     private final Disk disk;
     private final Path directory;
+    private final Predicate<Path> wanted;
 
     private final List<LaneRecovery> lanes = new ArrayList<>();
     private final List<Path> foreign = new ArrayList<>();
@@ -59,6 +61,12 @@ public final class JournalRecovery implements LogRecovery {
 
     /** Creates a recovery of the store's journals in {@code directory} ({@code <store>/journal}). */
     public JournalRecovery(Disk disk, Path directory) {
+        this(disk, directory, any -> true);
+    }
+
+    /** The same for the lanes whose directories are {@code wanted}; the others may be in use. */
+    JournalRecovery(Disk disk, Path directory, Predicate<Path> wanted) {
+        this.wanted = wanted;
         this.disk = disk;
         this.directory = directory;
     }
@@ -95,7 +103,7 @@ public final class JournalRecovery implements LogRecovery {
         scanned = true;
         boolean isOfThisBoot = BootMarker.isOfThisBoot(disk, directory);
         for (Path path : disk.list(directory)) {
-            if (NO_LANES.contains(String.valueOf(path.getFileName()))) {
+            if (!wanted.test(path) || NO_LANES.contains(String.valueOf(path.getFileName()))) {
                 continue;
             }
             Matcher lane = LANE.matcher(String.valueOf(path.getFileName()));

@@ -60,7 +60,7 @@ final class JournalStatus {
         }
         failure = new JournalFailedException(
                 "The " + operation + " of the journal in " + directory
-                        + " failed; its streams reject every change until the server is restarted",
+                        + " failed; its streams reject every change until they are recovered",
                 cause);
         setup.listener().failed(failure);
         onFailed.run();

@@ -25,9 +25,18 @@ public record LocalJournals(Disk disk, Path directory, JournalOptions options, S
     }
 
     @Override
+    public LogRecovery recovery(int lane) {
+        return new JournalRecovery(disk, directory, directoryOf(lane)::equals);
+    }
+
+    private Path directoryOf(int lane) {
+        return directory.resolve("lane-" + lane);
+    }
+
+    @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener)
             throws IOException {
         JournalSetup setup = new JournalSetup(options, owner, sync, listener, reserve, SALTS::nextLong);
-        return Journal.open(disk, directory.resolve("lane-" + lane), startPosition, setup);
+        return Journal.open(disk, directoryOf(lane), startPosition, setup);
     }
 }

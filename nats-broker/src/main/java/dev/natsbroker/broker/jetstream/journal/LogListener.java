@@ -9,7 +9,7 @@ public interface LogListener {
     void durable(long position);
 
     /**
-     * The log accepts no more entries until the server is restarted, and pending entries will not become durable: the state of the disk is
+     * The log accepts no more entries, and pending entries will not become durable: the state of the disk is
      * unknown. Called once.
      */
     void failed(JournalFailedException failure);

@@ -7,6 +7,9 @@ public interface LogSource {
     /** Creates the recovery of all logs, before the lanes run. */
     LogRecovery recovery();
 
+    /** Creates the recovery of one lane's log, which has failed and is closed. */
+    LogRecovery recovery(int lane);
+
     /**
      * Opens a lane's log after its recovery. Blocks on disk I/O.
      *

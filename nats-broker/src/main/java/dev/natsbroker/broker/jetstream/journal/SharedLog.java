@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jetstream.journal;
 
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A log that several streams of a lane share: the local {@link Journal}, or a replicated log. Every method is called on the lane.
  *
@@ -37,6 +40,16 @@ public interface SharedLog extends CommandLog {
      * are ignored from then on, and neither {@code done} nor {@code abandoned} is called. Work that runs at this moment may still write.
      */
     void unregister(JournaledAsset asset);
+
+    /** A file of the log that was deleted, moved or replaced while it is in use, or null. Asks the file system. */
+    default @Nullable Path displacedFile() {
+        return null;
+    }
+
+    /** Fails the log for a cause that its owner has found, unless it has failed before. A replicated log learns of it by {@link #assetFailed}. */
+    default void fail(String operation, Throwable cause) {
+        assetFailed(cause);
+    }
 
     /** The log's statistics. */
     JournalFigures figures();

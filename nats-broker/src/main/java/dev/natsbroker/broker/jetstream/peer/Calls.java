@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.peer;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.replication.PeerNetwork;
@@ -150,7 +151,7 @@ public final class Calls implements AutoCloseable {
     private static Rejection rejectionOf(Throwable cause) {
         ApiError error = cause instanceof JetStreamException rejection
                 ? rejection.error()
-                : JetStreamError.RAFT_GENERAL.with(cause.toString());
+                : JetStreamError.RAFT_GENERAL.with(FailureText.of(cause));
         return new Rejection(error.code(), error.errCode(), error.description());
     }
 

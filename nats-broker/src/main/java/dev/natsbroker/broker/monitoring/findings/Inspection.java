@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the checks: whom it is for, and what it has found. Used by one thread. */
@@ -64,8 +65,22 @@ final class Inspection {
     /** Keeps the first finding about the same thing, and none that the account may not see. */
     void add(Finding finding) {
         if (covers(finding.about().account())) {
-            found.putIfAbsent(finding.key(), finding);
+            found.putIfAbsent(finding.key(), isOfSystem() ? finding : finding.because(withoutPaths(finding.cause())));
         }
+    }
+
+    /** Causes quote errors, and where the store is, is not for an account to know. */
+    private String withoutPaths(String text) {
+        JetStreamView jetStream = view.jetStream();
+        return jetStream == null
+                ? text
+                : text.replaceAll(
+                        Pattern.quote(jetStream
+                                        .engine()
+                                        .options()
+                                        .dataDirectory()
+                                        .toString()) + "[^\\s:,)]*",
+                        "the store");
     }
 
     /** Adds a finding of the system that keeps JetStream from serving its accounts. These learn of it without its details. */

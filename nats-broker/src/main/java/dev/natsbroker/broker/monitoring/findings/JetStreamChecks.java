@@ -60,7 +60,7 @@ final class JetStreamChecks {
                 inquiry.silentLanes().stream().map(JetStreamProblems::silent).toList(),
                 FindingKind.STORE_FAILED,
                 "has streams that do not respond",
-                "Check its disk and its load. /stacksz shows what the thread does.");
+                "Check its disk and its load. /stacksz shows what the thread does. If it stays so, restart the server.");
     }
 
     private void store(Collection<LaneFigures> lanes) {
@@ -68,12 +68,14 @@ final class JetStreamChecks {
                 JetStreamProblems.failedWrites(engine),
                 FindingKind.STORE_FAILED,
                 "has failed to write to its disk",
-                "Check the disk, and restart the server.");
+                "Repair the disk, raise the limit of open files, or move back what was moved: the server then recovers by itself."
+                        + " If files of the store were deleted or replaced, restart it, and restore what it then lacks from a backup.");
         new StorageChecks(inspection)
                 .server(engine, !JetStreamProblems.fullDisk(lanes).isEmpty());
         ofStreams(
                 JetStreamProblems.unreadable(engine, (account, stream) -> true),
-                "Its files are left untouched. Restore it from a backup, or start the version that wrote it.");
+                "Stop the server, replace the stream's directory by a backup or move it out of the store, and start the server."
+                        + " If a newer version wrote it, start that version instead.");
         if (inspection.view().options().authorization().operator().resolver() == null) {
             engine.waitingAccounts().forEach(this::notServed); // a resolver fetches an account when it is needed
         }
@@ -97,8 +99,11 @@ final class JetStreamChecks {
         Map<StreamEntry, StreamFigures> figures = new LinkedHashMap<>();
         led.forEach((entry, stream) -> figures.put(entry, stream.figures()));
         ofStreams(
-                JetStreamProblems.ofStreams(figures),
-                "Read the server's log, and check its disk. Restore lost messages from a backup.");
+                JetStreamProblems.unwritable(figures),
+                "Free space on the disk, or remove the cause that the server's log names. The stream then continues by itself.");
+        ofStreams(
+                JetStreamProblems.damaged(figures),
+                "Check the disk. Publish the lost messages again, and create lost consumers again. A restart of the server then ends this finding.");
         new StreamChecks(inspection, inventory, led).run();
         for (JetStreamAccount account : accounts) {
             Set<StreamEntry> unanswered = new HashSet<>(account.snapshot());

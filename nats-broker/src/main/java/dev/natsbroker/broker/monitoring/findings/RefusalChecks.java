@@ -72,6 +72,7 @@ record RefusalChecks(Inspection inspection) {
                     CONSOLE_DENIED,
                     NO_RESPONDERS,
                     TRACE_DROPPED,
+                    NOT_LOADED,
                     STREAM_UNAVAILABLE,
                     CONDITION_NOT_MET,
                     REQUEST_DECLINED,

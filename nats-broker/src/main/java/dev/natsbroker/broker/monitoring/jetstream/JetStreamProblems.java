@@ -110,7 +110,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * Write failures, which a restart may fix.
+     * Write failures, from which the server has not recovered yet; a restart may fix them.
      *
      * @hidden
      */
@@ -118,7 +118,7 @@ public final class JetStreamProblems {
     public static List<JetStreamProblem> failedWrites(JetStream engine) {
         return engine.failures().stream()
                 .map(failure -> JetStreamProblem.ofServer(
-                        "JetStream accepts no more writes to file streams until the server is restarted", failure))
+                        "JetStream accepts no more writes to file streams until they are recovered", failure))
                 .toList();
     }
 
@@ -162,26 +162,50 @@ public final class JetStreamProblems {
      */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> ofStreams(Map<StreamEntry, StreamFigures> figures) {
-        List<JetStreamProblem> problems = new ArrayList<>();
-        figures.forEach((entry, stream) -> addProblems(entry, stream, problems));
+        List<JetStreamProblem> problems = new ArrayList<>(damaged(figures));
+        problems.addAll(unwritable(figures));
         return problems;
     }
 
-    private static void addProblems(StreamEntry entry, StreamFigures stream, List<JetStreamProblem> problems) {
-        String account = entry.account().name();
-        StoreDamage damage = stream.damage();
-        if (damage != null && !damage.reports().isEmpty()) { // damage that an earlier run has reported is not new
-            String text =
-                    "is damaged: " + damage.messages() + " messages lost, " + damage.bytes() + " bytes unreadable";
-            problems.add(JetStreamProblem.ofStream(account, entry.name(), text, String.join("; ", damage.reports())));
-        }
-        if (stream.failed()) {
-            problems.add(JetStreamProblem.ofStream(
-                    account, entry.name(), "accepts no more writes because one has failed", "see the server's log"));
-        } else if (stream.full()) {
-            problems.add(
-                    JetStreamProblem.ofStream(account, entry.name(), "accepts no writes because the disk is full", ""));
-        }
+    /**
+     * The streams that have lost data. Damage that an earlier run has reported is not new.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static List<JetStreamProblem> damaged(Map<StreamEntry, StreamFigures> figures) {
+        List<JetStreamProblem> problems = new ArrayList<>();
+        figures.forEach((entry, stream) -> {
+            StoreDamage damage = stream.damage();
+            if (damage != null && !damage.reports().isEmpty()) {
+                String text =
+                        "is damaged: " + damage.messages() + " messages lost, " + damage.bytes() + " bytes unreadable";
+                problems.add(of(entry, text, String.join("; ", damage.reports())));
+            }
+        });
+        return problems;
+    }
+
+    /**
+     * The streams that accept no writes.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static List<JetStreamProblem> unwritable(Map<StreamEntry, StreamFigures> figures) {
+        List<JetStreamProblem> problems = new ArrayList<>();
+        figures.forEach((entry, stream) -> {
+            if (stream.failed()) {
+                problems.add(of(entry, "accepts no more writes because one has failed", "see the server's log"));
+            } else if (stream.full()) {
+                problems.add(of(entry, "accepts no writes because the disk is full", ""));
+            }
+        });
+        return problems;
+    }
+
+    private static JetStreamProblem of(StreamEntry entry, String what, String detail) {
+        return JetStreamProblem.ofStream(entry.account().name(), entry.name(), what, detail);
     }
 
     /**

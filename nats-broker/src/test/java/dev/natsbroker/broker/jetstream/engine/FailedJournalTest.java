@@ -73,9 +73,7 @@ class FailedJournalTest {
 
     private void failJournal() {
         disk.failForce(1);
-        assertThat(ask("s", "3"))
-                .contains(STORE_FAILED, "Simulated failure to force")
-                .contains("\"seq\":0");
+        assertThat(ask("s", "3")).contains(STORE_FAILED).contains("\"seq\":0");
         assertThat(server.hasFailed()).isTrue();
     }
 
@@ -143,12 +141,12 @@ class FailedJournalTest {
 
         String answer = ask("s", "3");
 
-        assertThat(answer).contains(STORE_FAILED, "Disk quota exceeded", "free space or raise the quota, then restart");
+        assertThat(answer).contains(STORE_FAILED, "Disk quota exceeded");
         assertThat(server.log)
                 .filteredOn(line -> line.contains("failed"))
                 .singleElement()
                 .asString()
-                .contains("Disk quota exceeded", "free space or raise the quota, then restart");
+                .contains("Disk quota exceeded", "free space or raise the quota");
         server = life(disk.image(true));
         server.start();
         assertThat(ask("$JS.API.STREAM.INFO.S", "")).contains("\"messages\":2,");
@@ -177,7 +175,8 @@ class FailedJournalTest {
                 .hasSize(1)
                 .first()
                 .asString()
-                .contains(STORE_FAILED, "Simulated failure to write");
+                .contains(STORE_FAILED)
+                .doesNotContain(EngineLife.STORE.toString());
         assertThat(request("s", "4")).hasSize(1).first().asString().contains(STORE_FAILED);
         assertThat(server.log).filteredOn(line -> line.contains("failed")).hasSize(1);
     }

@@ -41,6 +41,11 @@ public final class MemoryLogs implements LogSource {
     }
 
     @Override
+    public LogRecovery recovery(int lane) {
+        return new Recovery(List.of(logs.get(lane)));
+    }
+
+    @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) {
         MemoryLog log = new MemoryLog(startPosition, owner, listener);
         logs.put(lane, log);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
+import dev.natsbroker.broker.disk.FileIdentity;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -22,8 +23,12 @@ public final class StoreLock implements AutoCloseable {
     private final String key;
     private final FileChannel file;
     private final FileLock lock;
+    private final Path path;
+    private final FileIdentity identity;
 
-    private StoreLock(String key, FileChannel file, FileLock lock) {
+    private StoreLock(String key, FileChannel file, FileLock lock, Path path) {
+        this.path = path;
+        this.identity = FileIdentity.of(path);
         this.key = key;
         this.file = file;
         this.lock = lock;
@@ -51,7 +56,8 @@ public final class StoreLock implements AutoCloseable {
     }
 
     private static StoreLock lock(Path root, String key) throws IOException {
-        FileChannel file = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        Path path = root.resolve("lock");
+        FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = tryLock(file);
@@ -63,7 +69,7 @@ public final class StoreLock implements AutoCloseable {
         if (lock == null) {
             throw inUse(root, "another server");
         }
-        return new StoreLock(key, file, lock);
+        return new StoreLock(key, file, lock, path);
     }
 
     /** An identity that is equal for all paths of a directory. */
@@ -83,6 +89,12 @@ public final class StoreLock implements AutoCloseable {
     private static IOException inUse(Path root, String who) {
         return new IOException("The JetStream store " + root + " is in use by " + who
                 + ": stop that one, or choose another store_dir");
+    }
+
+    /** The path of the locked file if that leads to it no longer; otherwise null. */
+    @Nullable
+    Path displaced() {
+        return identity.isAt(path) ? null : path;
     }
 
     @Override

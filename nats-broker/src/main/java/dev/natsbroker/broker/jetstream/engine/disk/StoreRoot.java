@@ -77,6 +77,11 @@ public final class StoreRoot implements AutoCloseable {
         return root;
     }
 
+    /** The lock file if it was deleted, moved or replaced, which it is along with the directory; otherwise null. */
+    public @Nullable Path displacedLock() {
+        return lock == null ? null : lock.displaced();
+    }
+
     public OwnFiles ownFiles() {
         return new OwnFiles(disk, root);
     }
@@ -138,6 +143,23 @@ public final class StoreRoot implements AutoCloseable {
             }
             disk.syncDirectory(account);
             found.addAll(StreamDirectories.find(disk, streams(account)));
+        }
+        return found;
+    }
+
+    /** The directories of accounts and streams that are links to nowhere, as when a volume is not mounted. */
+    public List<UnreadableStream> unreachable() throws IOException {
+        String problem = "its directory is a link to something that does not exist";
+        List<UnreadableStream> found = new ArrayList<>();
+        for (Path account : disk.list(root.resolve("accounts"))) {
+            if (!disk.exists(account)) {
+                found.add(UnreadableStream.allOf(account, problem));
+            }
+            for (Path stream : disk.list(streams(account))) {
+                if (!disk.exists(stream)) {
+                    found.add(UnreadableStream.in(stream, problem));
+                }
+            }
         }
         return found;
     }

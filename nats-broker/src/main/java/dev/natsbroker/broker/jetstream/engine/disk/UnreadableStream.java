@@ -18,6 +18,11 @@ public record UnreadableStream(String account, String name, Path directory, Stri
         return new UnreadableStream(account == null ? "" : nameOf(account), nameOf(directory), directory, problem);
     }
 
+    /** The streams in the directory of an account, whose names are not known. */
+    static UnreadableStream allOf(Path account, String problem) {
+        return new UnreadableStream(nameOf(account), "*", account, problem);
+    }
+
     private static String nameOf(Path folder) {
         return StoreNames.decode(String.valueOf(folder.getFileName()));
     }

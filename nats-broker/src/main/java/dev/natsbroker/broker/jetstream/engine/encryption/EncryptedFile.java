@@ -198,6 +198,11 @@ final class EncryptedFile implements DiskFile {
     }
 
     @Override
+    public boolean isAt(Path expected) {
+        return file.isAt(expected);
+    }
+
+    @Override
     public void close() throws IOException {
         if (isClosed.compareAndSet(false, true)) {
             locks.closed(path);

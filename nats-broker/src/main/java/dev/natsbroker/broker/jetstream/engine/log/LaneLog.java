@@ -6,12 +6,15 @@ import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.LogListener;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LaneLog implements LogListener {
     private final int lane;
-    private final StreamServices shared;
+    private StreamServices shared;
     private final ServerLog serverLog;
     private final DeferredLog current = new DeferredLog();
     private volatile @Nullable String failure;
     private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
-    private final ReadCache readCache = new ReadCache();
+    private ReadCache readCache = new ReadCache();
     private @Nullable LogScheduler shares;
+    /** Completes when the present log is closed; null while it is open. */
+    private @Nullable CompletableFuture<Void> closed;
+
+    private long discardedAt;
 
     /**
      * A log that is not open yet.
@@ -87,7 +94,7 @@ public final class LaneLog implements LogListener {
         return failure == null;
     }
 
-    /** Why the log rejects writes until a restart, or null. Thread-safe. */
+    /** Why the log rejects writes until it is {@linkplain #reopened reopened}, or null. Thread-safe. */
     public @Nullable String failure() {
         return failure;
     }
@@ -97,6 +104,38 @@ public final class LaneLog implements LogListener {
         current.log = log;
         tails = unwritten;
         commits().durable(log.durablePosition()); // requests for older state do not wait
+    }
+
+    /** Why a store of this log has failed, or null. */
+    public @Nullable Throwable storeFailure() {
+        return current.storeFailure;
+    }
+
+    /** See {@link SharedLog#displacedFile}. */
+    public @Nullable Path displacedFile() {
+        SharedLog own = current.log;
+        return own == null ? null : own.displacedFile();
+    }
+
+    /** Forgets the log, which has failed and is closed, so that its streams can be recovered. Returns the position that it had reached. */
+    public long discard() {
+        SharedLog own = current.log;
+        if (own != null) {
+            discardedAt = own.position();
+            current.log = null;
+        }
+        commits().settle();
+        return discardedAt;
+    }
+
+    /** Continues with another log after a recovery. What still refers to the earlier queue keeps being rejected. */
+    public void reopened(SharedLog log, UnwrittenTails unwritten, CommitQueue commits) {
+        shared = shared.withCommits(commits);
+        readCache = new ReadCache(); // the sequences of rejected messages are used again
+        current.storeFailure = null;
+        closed = null;
+        opened(log, unwritten);
+        failure = null;
     }
 
     /** Schedules the streams' writes in turns, so that only the publishers of busy streams pause when the log falls behind. */
@@ -112,10 +151,18 @@ public final class LaneLog implements LogListener {
     /** Closes the log; {@code whenClosed} runs on the lane, immediately if the log is not open. */
     public void close(Runnable whenClosed) {
         SharedLog own = current.log;
-        if (own == null) {
+        CompletableFuture<Void> done = closed;
+        if (own == null || done != null && done.isDone()) {
             whenClosed.run();
+        } else if (done != null) {
+            done.thenRun(() -> shared.lane().execute(whenClosed));
         } else {
-            own.close(whenClosed);
+            CompletableFuture<Void> closing = new CompletableFuture<>();
+            closed = closing;
+            own.close(() -> {
+                closing.complete(null);
+                whenClosed.run();
+            });
         }
     }
 
@@ -164,8 +211,8 @@ public final class LaneLog implements LogListener {
         failure = cause.getMessage() + ": " + cause.getCause();
         commits()
                 .fail(JetStreamError.STREAM_STORE_FAILED.with(
-                        "the store has failed and rejects every change until the server is restarted: "
-                                + cause.getCause()));
+                        "the store has failed and rejects every change until it is recovered: "
+                                + FailureText.of(cause)));
         serverLog.fatal("JetStream: " + failure);
     }
 
@@ -184,6 +231,7 @@ public final class LaneLog implements LogListener {
     /** The log of stores that are opened before their real log, during recovery. Owned by the lane. */
     private static final class DeferredLog implements CommandLog {
         private @Nullable SharedLog log;
+        private volatile @Nullable Throwable storeFailure;
 
         private SharedLog required() {
             SharedLog own = log;
@@ -227,7 +275,13 @@ public final class LaneLog implements LogListener {
 
         @Override
         public boolean hasFailed() {
-            return required().hasFailed();
+            SharedLog own = log;
+            return own == null || own.hasFailed();
+        }
+
+        @Override
+        public void assetFailed(Throwable cause) {
+            storeFailure = cause;
         }
     }
 }

@@ -10,7 +10,9 @@ import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +113,15 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
     public static void reportDamage(ServerLog log, String account, FileStreamStore store) {
         String stream = "JetStream: stream '" + account + " > " + store.name() + "': ";
         store.newlyMended().forEach(line -> log.warn(stream + "nothing is lost, but: " + line));
-        store.newDamage().forEach(line -> log.error(stream + line));
+        for (String line : store.newDamage()) {
+            log.error(stream + line); // it names files, which a refusal must not
+            log.refused(
+                    Level.DEBUG,
+                    RefusalCause.NOT_LOADED
+                            .of("Messages or a consumer cannot be read")
+                            .in(account)
+                            .ofStream(store.name()));
+        }
     }
 
     @Override

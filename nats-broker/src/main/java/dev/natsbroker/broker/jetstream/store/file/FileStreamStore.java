@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
@@ -395,6 +396,10 @@ public final class FileStreamStore implements StreamStore {
 
     /** Flushes and releases memory if the store was not used since the last call. To be called every few seconds. */
     public void tick() {
+        Path displaced = context.health().hasFailed() ? null : displacedFile();
+        if (displaced != null) {
+            context.health().fail(DiskFile.displaced(displaced));
+        }
         boolean isIdle = !used;
         used = false;
         if (isIdle) {
@@ -499,6 +504,21 @@ public final class FileStreamStore implements StreamStore {
         messages.release();
         closeIndexes();
         messages.segments().close();
+    }
+
+    /** Closes the store without writing, for good, so that its files can be recovered. */
+    public void abandon() {
+        context.health().markAbandoned();
+        close();
+    }
+
+    public Path directory() {
+        return context.files().directory();
+    }
+
+    /** Its directory or an open file, if that was deleted, moved or replaced; otherwise null. Asks the file system. */
+    public @Nullable Path displacedFile() {
+        return context.disk().isDirectory(directory()) ? messages.segments().displacedFile() : directory();
     }
 
     private void closeIndexes() {

@@ -26,7 +26,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     private static final Consumer<ApiError> NOTHING = why -> {};
     private static final ApiError FAILED = JetStreamError.STREAM_STORE_FAILED.with(
-            "the store has failed and rejects every change until the server is restarted: see its log");
+            "the store has failed and rejects every change until it is recovered: see the server's log");
 
     @SuppressWarnings("ArrayRecordComponent") // these records are never compared
     private record InDoubt(long sequence, boolean isOrdered, byte[] reply, ApiError why) {}

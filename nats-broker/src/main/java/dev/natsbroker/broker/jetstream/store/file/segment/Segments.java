@@ -132,6 +132,17 @@ public final class Segments {
         return context.files().segment(segment.first, segment.generation);
     }
 
+    /** The path of an open file that leads to it no longer, or null. */
+    public @Nullable Path displacedFile() {
+        for (Segment segment : list) {
+            DiskFile file = segment.file;
+            if (file != null && !file.isAt(path(segment))) {
+                return path(segment);
+            }
+        }
+        return null;
+    }
+
     /** The segment's file, opened if necessary. */
     DiskFile file(Segment segment) throws IOException {
         DiskFile file = segment.file;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.state;
 
 /**
- * Thrown when a write or sync of the store failed for a reason other than a full disk. Nothing more is written until the broker is restarted;
+ * Thrown when a write or sync of the store failed for a reason other than a full disk. Nothing more is written until the store is recovered;
  * intact data can still be read.
  */
 public final class StoreFailedException extends RuntimeException {

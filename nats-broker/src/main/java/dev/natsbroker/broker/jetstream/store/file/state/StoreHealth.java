@@ -12,6 +12,7 @@ public final class StoreHealth {
     private final Path directory;
     private volatile @Nullable Throwable failure;
     private volatile boolean deleted;
+    private volatile boolean abandoned;
 
     StoreHealth(CommandLog log, Path directory) {
         this.log = log;
@@ -23,7 +24,7 @@ public final class StoreHealth {
         if (failure == null) {
             failure = cause;
         }
-        if (!deleted) {
+        if (!deleted && !abandoned) {
             log.assetFailed(cause);
         }
     }
@@ -44,7 +45,7 @@ public final class StoreHealth {
 
     private StoreFailedException rejection(Throwable cause) {
         return new StoreFailedException(
-                "The store in " + directory + " rejects all changes until the next start: " + cause, cause);
+                "The store in " + directory + " rejects all changes until it is recovered: " + cause, cause);
     }
 
     public boolean hasFailed() {
@@ -60,6 +61,12 @@ public final class StoreHealth {
     public void markDeleted() {
         deleted = true;
         fail(new IOException("The stream was deleted"));
+    }
+
+    /** Stops all writing without notifying the log: another store is about to recover the files. */
+    public void markAbandoned() {
+        abandoned = true;
+        fail(new IOException("The stream is being recovered"));
     }
 
     public boolean isDeleted() {
