@@ -63,6 +63,12 @@ public final class DescriptorReserve {
         return OfProcess.INSTANCE;
     }
 
+    /** Whether a file could not be opened for lack of descriptors, which says nothing about the file. The JDK tells it only by the text. */
+    public static boolean isExhausted(Throwable failure) {
+        return failure instanceof FileSystemException named
+                && String.valueOf(named.getReason()).startsWith("Too many open files");
+    }
+
     /** Takes as many of the missing descriptors as there are; returns how full the reserve is then, from 0 to 1. */
     public double fill() {
         lock.lock();

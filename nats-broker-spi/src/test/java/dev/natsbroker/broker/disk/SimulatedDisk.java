@@ -3,6 +3,7 @@ package dev.natsbroker.broker.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class SimulatedDisk implements Disk {
     private boolean forceLacksSpace;
     private Predicate<Path> failingReads = path -> false;
     private Predicate<Path> failingWrites = path -> false;
+    private Predicate<Path> failingOpens = path -> false;
     private boolean dead;
     private long imageAfter = Long.MAX_VALUE;
     private boolean imageOfPowerCut;
@@ -197,6 +199,17 @@ public final class SimulatedDisk implements Disk {
         locked(() -> failingWrites = files);
     }
 
+    /** Lets these files fail to open, as when the process has no descriptor left. */
+    public void lackDescriptorsFor(Predicate<Path> files) {
+        locked(() -> failingOpens = files);
+    }
+
+    private void requireDescriptor(Path path) throws IOException {
+        if (failingOpens.test(path)) {
+            throw new FileSystemException(path.toString(), null, "Too many open files");
+        }
+    }
+
     /** Flips bit {@code bit} (0–7) of the byte at {@code offset}. */
     public void flipBit(Path path, long offset, int bit) {
         locked(() -> {
@@ -223,6 +236,7 @@ public final class SimulatedDisk implements Disk {
     public DiskFile open(Path path) throws IOException {
         return call(() -> {
             alive();
+            requireDescriptor(path);
             if (names.get(path) == null) {
                 requireDirectory(path.getParent());
                 names.make(path, new SimulatedFile());
@@ -236,6 +250,7 @@ public final class SimulatedDisk implements Disk {
     public DiskFile openExisting(Path path) throws IOException {
         return call(() -> {
             alive();
+            requireDescriptor(path);
             SimulatedFile file = names.get(path);
             if (file == null || file == SimulatedNames.DIRECTORY) {
                 throw new NoSuchFileException(path.toString());

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 
 /**
  * Recovers stores: opens each stream as its last checkpoint left it, applies what the logs hold after that, and makes the result durable. Runs
- * once, on one thread, before the lanes own the streams: at the start of the server for all streams, later for those of one log.
+ * once, on one thread, before the lanes own the streams: at the start of the server for all streams, later for those of a failed journal.
  *
  * <p>A stream that cannot be read is reported and left as it is; the others are served. A copy of the journal is kept then, because the
  * journals are reset.
@@ -80,7 +80,7 @@ final class JetStreamRecovery {
         boolean logsAreWhole = logs.scan();
         root.unreachable().forEach(this::leaveOut);
         openAll(logsAreWhole);
-        replay(workers);
+        replay(workers, 0);
     }
 
     /**
@@ -91,11 +91,10 @@ final class JetStreamRecovery {
     Map<Path, FileStreamStore> runAgain(LaneResources lane, List<Path> directories, long position) throws IOException {
         try {
             boolean logsAreWhole = logs.scan();
-            logs.startBehind(position);
             for (Path directory : directories) {
                 opened.add(read(directory, lane, logsAreWhole));
             }
-            replay(task -> {});
+            replay(task -> {}, position);
         } catch (IOException | RuntimeException e) {
             opened.forEach(each -> each.store().abandon());
             throw e;
@@ -103,7 +102,8 @@ final class JetStreamRecovery {
         return recovered.stream().collect(Collectors.toMap(Recovered::directory, Recovered::store));
     }
 
-    private void replay(Executor helpers) throws IOException {
+    /** @param position how far the logs are known to have come */
+    private void replay(Executor helpers, long position) throws IOException {
         Map<Long, StoreAsset> byAsset = new HashMap<>();
         opened.forEach(each -> byAsset.put(each.store().assetId(), each.store().asset()));
         RecoveryReport report = logs.replay(byAsset::get);
@@ -117,6 +117,7 @@ final class JetStreamRecovery {
                             + " since their last checkpoint is lost. If you have it, stop the server now and restore the whole store");
         }
         recovered.forEach(each -> logs.startBehind(each.store().asset().highestPosition()));
+        logs.startBehind(position);
         report(report);
         if (!unreadable.isEmpty() && report.skippedEntries() > 0) {
             Path kept = root.keepJournal(logs.startPosition());

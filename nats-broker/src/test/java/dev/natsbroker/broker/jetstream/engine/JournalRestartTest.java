@@ -170,6 +170,29 @@ class JournalRestartTest {
         assertRecovered();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", ".seg", ".idx", "consumers", "stream.", "checkpoint", "lane-"})
+    void shouldGiveNothingUpThatItCannotOpenForLackOfDescriptors(String part) throws IOException {
+        ask("$JS.API.CONSUMER.CREATE.A.D", "{'stream_name':'A','config':{'durable_name':'D'}}");
+        for (int i = 0; i < 20; i++) {
+            publish("A");
+        }
+        pass(20); // an idle stream closes its files
+
+        disk.lackDescriptorsFor(path -> path.toString().contains(part));
+        ask("$JS.API.STREAM.MSG.GET.A", "{'seq':2}");
+        answerTo("$JS.API.CONSUMER.MSG.NEXT.A.D", "{'batch':3,'no_wait':true}");
+        disk.failForce(1);
+        publish("A");
+        pass(20);
+        disk.lackDescriptorsFor(path -> false);
+        pass(62);
+
+        assertThat(codeOf(ask("$JS.API.CONSUMER.INFO.A.D", ""))).isZero();
+        assertThat(ask("$JS.API.STREAM.INFO.A", "").path("state").has("lost")).isFalse();
+        assertRecovered();
+    }
+
     @Test
     void shouldStopWhileItsRecoveryFails() throws IOException {
         failRecoveryOfA();

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.metadata;
 
+import dev.natsbroker.broker.disk.DescriptorReserve;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerPack;
@@ -59,7 +60,7 @@ record ConsumerLoader(StoreContext context, Receiver receiver) {
     }
 
     /** Loads one file; returns why it cannot be read, or null. */
-    private @Nullable String load(Path path, boolean isPack, boolean isCopy) {
+    private @Nullable String load(Path path, boolean isPack, boolean isCopy) throws IOException {
         try {
             if (isPack) {
                 ConsumerPack.read(context.disk(), path, context.asset())
@@ -69,6 +70,9 @@ record ConsumerLoader(StoreContext context, Receiver receiver) {
             }
             return null;
         } catch (IOException | IllegalArgumentException | UnreadableStoreException e) {
+            if (DescriptorReserve.isExhausted(e)) {
+                throw e;
+            }
             return String.valueOf(e.getMessage());
         }
     }

@@ -125,6 +125,7 @@ public final class MessageReading {
             }
             reason = "damaged";
         } catch (IOException e) {
+            context.health().failIfOutOfDescriptors(e);
             reason = "unreadable: " + e;
         }
         String finding = "Message " + sequence + " at " + offset + " of " + segments.path(segment) + " is " + reason;

@@ -314,6 +314,7 @@ public final class Segments {
         try {
             return index(segment);
         } catch (IOException e) {
+            context.health().failIfOutOfDescriptors(e);
             segment.damaged = true;
             context.damage().report("Cannot read " + path(segment) + ": " + e);
             if (context.hasReplicas()) { // reopening the store determines which messages are missing
