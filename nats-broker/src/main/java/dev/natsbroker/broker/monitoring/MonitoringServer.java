@@ -76,7 +76,7 @@ public final class MonitoringServer implements AutoCloseable {
         boolean preferNative = options.engine().transport() != EngineOptions.Transport.NIO;
         try {
             DisposableServer bound = secured.runOn(loops, preferNative).bindNow(BIND_TIMEOUT);
-            bound.channel().pipeline().addFirst(new AcceptGuard(AcceptGuard.Kind.MONITORING, () -> secure, log));
+            new AcceptGuard(AcceptGuard.Kind.MONITORING, () -> secure, log).addTo(bound);
             MonitoringServer server = new MonitoringServer(handler, loops, bound, connections);
             log.info("Starting " + (secure ? "https" : "http") + " monitor on "
                     + hostAndPort(options.monitorHost(), server.address().getPort()));

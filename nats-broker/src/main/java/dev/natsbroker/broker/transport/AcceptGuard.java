@@ -12,6 +12,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
+import reactor.netty.DisposableServer;
 
 /**
  * The first handler of a port. It refuses the connections that would use up the {@link DescriptorReserve}, and counts the accepts that fail.
@@ -67,6 +68,11 @@ public final class AcceptGuard extends ChannelInboundHandlerAdapter {
     /** For the port of routes or gateways, which refuses nobody. */
     public static AcceptGuard ofServers(ServerLog log) {
         return new AcceptGuard(Kind.SERVER, () -> false, log);
+    }
+
+    /** Guards a port that is not a {@link SocketListener}. */
+    public void addTo(DisposableServer port) {
+        port.channel().pipeline().addFirst(this);
     }
 
     @Override
