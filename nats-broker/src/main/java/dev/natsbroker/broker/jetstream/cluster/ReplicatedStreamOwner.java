@@ -49,6 +49,12 @@ final class ReplicatedStreamOwner extends StreamOwner {
         return started.add(key);
     }
 
+    @Override
+    void forget(StreamKey key) {
+        super.forget(key);
+        started.remove(key);
+    }
+
     boolean isResting() {
         return transfer != null && transfer.isResting();
     }

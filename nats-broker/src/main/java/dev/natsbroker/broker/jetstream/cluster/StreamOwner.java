@@ -42,7 +42,15 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
     }
 
     final void remove(StreamReplica copy) {
-        copies.computeIfPresent(keyOf(copy), (key, some) -> some.remove(copy) && some.isEmpty() ? null : some);
+        StreamKey key = keyOf(copy);
+        if (copies.computeIfPresent(key, (same, some) -> some.remove(copy) && some.isEmpty() ? null : some) == null) {
+            forget(key);
+        }
+    }
+
+    /** The last copy of a stream is gone from here. */
+    void forget(StreamKey key) {
+        unstarted.remove(key);
     }
 
     final List<StreamReplica> copiesOf(StreamKey key) {

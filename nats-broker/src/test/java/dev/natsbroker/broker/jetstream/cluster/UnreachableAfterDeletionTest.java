@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
@@ -34,6 +35,7 @@ class UnreachableAfterDeletionTest {
                     Stream.class,
                     Consumer.class,
                     StoreContext.class,
+                    StreamKey.class,
                     MemoryStreamStore.class,
                     ClientConnection.class,
                     Account.class)
