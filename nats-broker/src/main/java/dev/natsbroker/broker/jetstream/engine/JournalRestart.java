@@ -87,11 +87,9 @@ final class JournalRestart {
     /** A failed store would fail the next checkpoint anyway, and an idle journal may not have one for long. */
     private void failIfUntrusted() {
         Path displaced = displacedFile();
-        Throwable ofStore = journal.storeFailure();
-        if (displaced != null) {
-            journal.log().fail("check", DiskFile.displaced(displaced));
-        } else if (ofStore != null) {
-            journal.log().fail("write to a stream", ofStore);
+        Throwable cause = displaced == null ? journal.storeFailure() : DiskFile.displaced(displaced);
+        if (cause != null) {
+            journal.log().fail("check", cause);
         }
     }
 
@@ -179,7 +177,7 @@ final class JournalRestart {
         try {
             copy.resume(new FileStorage(lane, journal, store));
         } catch (RuntimeException e) {
-            journal.log().fail("restart of a stream", e);
+            journal.log().fail("restart", e);
         }
     }
 
