@@ -17,6 +17,9 @@ public interface AwaitedSink extends MessageSink {
     /** Passes {@code task} to {@code thread} when it is time to look for the receiver again. */
     void retryLater(Executor thread, Runnable task);
 
+    /** Counts a message that has not reached the receiver, and no longer waits for it. */
+    void missed(Message message);
+
     /** {@inheritDoc} Not used: the messages go to the receiver's own subscriptions. */
     @Override
     default boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {

@@ -104,8 +104,10 @@ public enum RefusalCause {
             "has refused {message} that came too fast",
             "Let the publishers wait for acknowledgements, or raise the stream's rate limit or max_buffered_msgs."),
     STREAM_UNAVAILABLE(
-            "has refused {message} during a change of its leader",
-            "Let the publishers repeat them with a Nats-Msg-Id."),
+            "has refused {message} while it had no leader", "Let the publishers repeat them with a Nats-Msg-Id."),
+    PUBLISH_LOST(
+            "has missed {message} without a reply subject while it had no leader",
+            "Publish through JetStream, which reports such a failure, and repeat what fails."),
     STORE_FAILED(
             "has failed to store {message}",
             "Read the cause in the server's log, and let the publishers repeat the messages."),

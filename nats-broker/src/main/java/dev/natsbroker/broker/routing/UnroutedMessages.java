@@ -49,13 +49,24 @@ final class UnroutedMessages {
     boolean addBehindOthers(Message message, MatchCache matchCache, MessageSource source) {
         AwaitedSink receiver = receiverOf(message, matchCache, source);
         Queue<Waiting> queue = receiver == null ? null : queues.get(receiver);
-        return queue != null && !routeAll(queue) && add(message, matchCache, source);
+        return receiver != null && queue != null && !routeAll(queue) && enqueue(receiver, message, matchCache, source);
     }
 
     /** Queues a message that nobody has accepted, if its receiver is awaited; returns whether it has. */
     boolean add(Message message, MatchCache matchCache, MessageSource source) {
         AwaitedSink receiver = receiverOf(message, matchCache, source);
-        if (receiver == null || thread == null || !receiver.isAwaited() || bytes + sizeOf(message) > BYTES_MAX) {
+        if (receiver == null) {
+            return false;
+        }
+        boolean isQueued = enqueue(receiver, message, matchCache, source);
+        if (!isQueued) {
+            receiver.missed(message);
+        }
+        return isQueued;
+    }
+
+    private boolean enqueue(AwaitedSink receiver, Message message, MatchCache matchCache, MessageSource source) {
+        if (thread == null || !receiver.isAwaited() || bytes + sizeOf(message) > BYTES_MAX) {
             return false;
         }
         if (queues.isEmpty()) {
@@ -104,7 +115,7 @@ final class UnroutedMessages {
     private void retry() {
         Map.copyOf(queues).forEach((receiver, queue) -> {
             if (!routeAll(queue)) {
-                takeOverdue(receiver, queue).forEach(this::giveUp);
+                takeOverdue(receiver, queue).forEach(waiting -> giveUp(receiver, waiting));
             }
         });
         queues.values().removeIf(Queue::isEmpty);
@@ -123,9 +134,13 @@ final class UnroutedMessages {
     }
 
     /** A message that has only waited for its turn may have other receivers. */
-    private void giveUp(Waiting waiting) {
+    private void giveUp(AwaitedSink receiver, Waiting waiting) {
         bytes -= sizeOf(waiting.message);
-        if (!route(waiting) && waiting.source.wantsNoResponders()) {
+        if (route(waiting)) {
+            return;
+        }
+        receiver.missed(waiting.message);
+        if (waiting.source.wantsNoResponders()) {
             answerNoResponders(waiting.message, waiting.matchCache);
         }
     }

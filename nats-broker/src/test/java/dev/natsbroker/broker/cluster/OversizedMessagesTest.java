@@ -273,7 +273,7 @@ class OversizedMessagesTest {
                 request(hub, "$JS.site.API.STREAM.MSG.GET.JOBS", "{\"seq\":1}").payload();
         assertThat(JSON.readTree(response).at("/error/description").asString()).contains(TOO_LARGE);
         assertThat(request(site, "$JS.hub.API.INFO", FULL).headers()).startsWith("NATS/1.0 503");
-        servers.awaitLog("does not cross this connection (1 so far)");
+        servers.awaitLog("does not cross this connection");
         assertNeverClosed();
     }
 

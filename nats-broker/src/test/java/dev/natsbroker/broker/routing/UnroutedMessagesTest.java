@@ -7,6 +7,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.AwaitedSink;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -48,6 +49,9 @@ class UnroutedMessagesTest {
             public long waitNanos(boolean isRequest) {
                 return isRequest ? REQUEST_WAIT : OTHER_WAIT;
             }
+
+            @Override
+            public void missed(Message message) {}
 
             @Override
             public void retryLater(Executor thread, Runnable task) {

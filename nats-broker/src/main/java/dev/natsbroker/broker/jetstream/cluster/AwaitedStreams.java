@@ -6,7 +6,11 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.message.AwaitedSink;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -103,6 +107,21 @@ final class AwaitedStreams {
             return cluster.clusterClock()
                     .scaled(isRequest ? REQUEST_TIMEOUT : Elections.TIMEOUT)
                     .toNanos();
+        }
+
+        @Override
+        public void missed(Message message) {
+            StreamRecord present = stream;
+            if (present != null) {
+                String name = present.config().name();
+                String text = "JetStream: stream '" + account.name() + " > " + name
+                        + "' has no leader for a message on " + Subjects.quote(message.subjectText());
+                RefusalCause cause = message.hasReply() ? RefusalCause.STREAM_UNAVAILABLE : RefusalCause.PUBLISH_LOST;
+                cluster.log()
+                        .refused(
+                                message.hasReply() ? Level.DEBUG : Level.WARN,
+                                cause.of(text).in(account.name()).ofStream(name));
+            }
         }
 
         @Override

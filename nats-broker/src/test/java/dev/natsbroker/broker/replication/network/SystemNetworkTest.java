@@ -7,9 +7,14 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.monitoring.refusals.Counted;
+import dev.natsbroker.broker.monitoring.refusals.Refusals;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +39,7 @@ class SystemNetworkTest implements ServerLog {
     private record Received(String from, byte[] message) {}
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Refusals refusals = new Refusals(this, BrokerClock.system());
     private final NatsBroker first = start(CLUSTER.formatted(""));
     private final NatsBroker second = start(CLUSTER.formatted("\"" + first.clusterUri() + "\""));
     private final SystemNetwork a = join(first, "a", null);
@@ -54,7 +60,7 @@ class SystemNetworkTest implements ServerLog {
                 server.view().accounts().systemAccount(),
                 server.view().loops(),
                 new Random(1),
-                this);
+                refusals);
     }
 
     private static List<Received> listen(SystemNetwork network, String topic) {
@@ -141,7 +147,7 @@ class SystemNetworkTest implements ServerLog {
     }
 
     @Test
-    void shouldOutliveAReceiverThatFailsWithOneLine() {
+    void shouldOutliveAReceiverThatFailsAndCountTheMessage() {
         b.listen("bad", (from, message) -> {
             throw new IllegalArgumentException("it is nonsense");
         });
@@ -150,7 +156,9 @@ class SystemNetworkTest implements ServerLog {
         a.broadcast("bad", new byte[1]);
         repeatUntilReceived(listen(b, "good"), () -> a.broadcast("good", new byte[1]));
 
-        assertThat(lines).singleElement().asString().contains("'bad': it is nonsense");
+        assertThat(Counted.assertCounted(refusals, RefusalCause.REPLICATION_DROPPED)
+                        .text())
+                .contains("'bad': it is nonsense");
     }
 
     @Test
