@@ -29,7 +29,6 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -305,7 +304,7 @@ public final class JetStreamApi {
                         Level.ERROR,
                         RefusalCause.INTERNAL_ERROR.of(
                                 "JetStream API request " + request.subject() + " failed: " + cause));
-        return JetStreamError.STREAM_GENERAL_ERROR.with(FailureText.of(Objects.requireNonNull(cause)));
+        return JetStreamError.STREAM_GENERAL_ERROR.with(cause == null ? "no response" : FailureText.of(cause));
     }
 
     private void answer(ApiRequest request, ApiResponse response) {

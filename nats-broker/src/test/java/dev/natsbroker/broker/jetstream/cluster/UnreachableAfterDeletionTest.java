@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.Deflater;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Tag;
@@ -36,11 +37,15 @@ class UnreachableAfterDeletionTest {
                     Consumer.class,
                     StoreContext.class,
                     StreamKey.class,
+                    Deflater.class,
                     MemoryStreamStore.class,
                     ClientConnection.class,
                     Account.class)
             .map(Class::getName)
             .toList();
+
+    /** Long enough to be compressed. */
+    private static final String JOB = "job".repeat(100);
 
     private static final String KEPT = "A { jetstream: enabled, users: [{user: a, password: a}] }";
     private static final String PASSING = """
@@ -79,14 +84,17 @@ class UnreachableAfterDeletionTest {
         try (WireClient client = server.connect(",\"user\":\"%1$s\",\"pass\":\"%1$s\"".formatted(user))) {
             String name = user + storage;
             client.send("SUB news." + name + " 1\r\nPUB news." + name + " 0\r\n\r\n");
-            api(client, "STREAM.CREATE." + name, "{'name':'%s','storage':'%s'}".formatted(name, storage));
+            api(
+                    client,
+                    "STREAM.CREATE." + name,
+                    "{'name':'%s','storage':'%s','compression':'s2'}".formatted(name, storage));
             api(
                     client,
                     "CONSUMER.CREATE." + name + ".C",
                     "{'stream_name':'%s','config':{'durable_name':'C','ack_policy':'explicit'}}".formatted(name));
-            client.request(name, "job");
+            client.request(name, JOB);
             assertThat(client.request("$JS.API.CONSUMER.MSG.NEXT." + name + ".C", "1"))
-                    .isEqualTo("job");
+                    .isEqualTo(JOB);
             api(client, "STREAM.DELETE." + name, "");
         }
     }

@@ -494,6 +494,7 @@ public final class FileStreamStore implements StreamStore {
         context.health().markDeleted();
         closeIndexes();
         messages.reader().release();
+        messages.compression().release(); // its native memory would wait for a collection of the old generation
         messages.segments().forgetAll();
         messages.writer().unshare();
         StreamDirectories.trash(context);
