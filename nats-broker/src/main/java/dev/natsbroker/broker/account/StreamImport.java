@@ -35,7 +35,7 @@ public record StreamImport(
             return message;
         }
         String text = "JetStream: a message that account '" + importer.name() + "' imports on "
-                + Subjects.quote(message.subjectText())
+                + Subjects.quote(subjects.toPattern())
                 + " is not acknowledged, because a stream would store the acknowledgement";
         log.refused(Level.WARN, RefusalCause.INDIRECT_PUBLISH_DENIED.of(text).in(importer.name()));
         return withoutReply(message);

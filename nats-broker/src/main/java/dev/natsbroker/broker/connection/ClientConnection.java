@@ -199,16 +199,17 @@ public final class ClientConnection extends LinkHandler implements MessageSender
 
     /** The same with details that the client does not learn. */
     void fail(ProtocolError error, @Nullable CloseReason reason, Refusal refusal) {
-        reject(error.line(), levelOf(error), refusal);
+        refused(levelOf(error), refusal);
+        session.sendError(error.line());
         if (reason != null) {
             close(reason);
         }
     }
 
-    /** Sends an error line. This is the only way to do so, so that each is counted. */
+    /** Sends and counts an error that quotes what the client has sent, and keeps the connection open. */
     void reject(byte[] line, Level level, Refusal refusal) {
-        refused(level, refusal);
         session.sendError(line);
+        refused(level, refusal);
     }
 
     /** Errors that an operator cannot act on are logged at debug level. */

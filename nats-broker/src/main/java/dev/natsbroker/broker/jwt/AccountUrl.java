@@ -50,9 +50,11 @@ final class AccountUrl implements AccountSource {
         return true;
     }
 
+    /** Findings show it, so it leaves out the user and the query, which may have a secret. */
     @Override
     public String toString() {
-        return base.toString();
+        return base.getScheme() + "://" + base.getHost() + (base.getPort() < 0 ? "" : ":" + base.getPort())
+                + base.getRawPath();
     }
 
     private static void requireFound(HttpResponse<String> response) {

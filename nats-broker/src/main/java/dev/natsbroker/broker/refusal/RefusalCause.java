@@ -134,7 +134,9 @@ public enum RefusalCause {
     REQUEST_DECLINED(
             "has declined {request} for something that does not exist, or exists already",
             "Clients ask such questions routinely. If one was not expected, check the name and the account."),
-    REQUEST_INVALID("has refused {invalid request}", "Correct the request in the client, as the error says."),
+    REQUEST_FAILED(
+            "has answered {request} with an error",
+            "Correct the request in the client, or the cause on the server, as the error says."),
     REQUEST_LIMIT(
             "has refused {request} at a limit of JetStream",
             "Delete what is unused, or raise the limit of the account or server."),

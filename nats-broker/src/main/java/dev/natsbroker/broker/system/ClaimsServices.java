@@ -67,7 +67,7 @@ record ClaimsServices(
     }
 
     private byte[] failure(@Nullable String account, String description) {
-        server.countError(RefusalCause.REQUEST_INVALID, description);
+        server.countError(RefusalCause.REQUEST_FAILED, description);
         return server.message("error", new Failed(account, FAILED, description));
     }
 

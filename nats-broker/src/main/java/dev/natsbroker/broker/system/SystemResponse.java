@@ -43,8 +43,7 @@ record SystemResponse(@Nullable Object data, int code, String error) {
     /** The complete response of {@code server}. */
     byte[] encode(ServerIdentity server) {
         if (code != 0) {
-            server.countError(
-                    code == BAD_REQUEST ? RefusalCause.REQUEST_INVALID : RefusalCause.REQUEST_DECLINED, error);
+            server.countError(code == BAD_REQUEST ? RefusalCause.REQUEST_FAILED : RefusalCause.REQUEST_DECLINED, error);
         }
         return GoJson.compact(new JsonObject()
                 .with("server", server)

@@ -5,7 +5,7 @@ import static dev.natsbroker.broker.refusal.RefusalCause.CONDITION_NOT_MET;
 import static dev.natsbroker.broker.refusal.RefusalCause.MESSAGE_INVALID;
 import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_DECLINED;
 import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_DROPPED;
-import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_INVALID;
+import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_FAILED;
 import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_LIMIT;
 import static dev.natsbroker.broker.refusal.RefusalCause.SCHEDULE_FAILED;
 import static dev.natsbroker.broker.refusal.RefusalCause.STORAGE_LIMIT;
@@ -129,8 +129,8 @@ class JetStreamRefusalsTest extends RefusalFixture {
         repeat(3, () -> wire.next(wire.pull("S", "C", "2")));
         repeat(3, () -> wire.ask("$JS.API.DIRECT.GET.S", "{"));
 
-        expectFinding(assertCounted(refusals(), REQUEST_INVALID), FindingKind.REQUESTS_REFUSED);
-        assertThat(refusals().total(REQUEST_INVALID)).isEqualTo(16);
+        expectFinding(assertCounted(refusals(), REQUEST_FAILED), FindingKind.REQUESTS_REFUSED);
+        assertThat(refusals().total(REQUEST_FAILED)).isEqualTo(16);
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -197,6 +198,7 @@ class ProtocolTraceTest {
                                 + "using queue \"q\"]",
                         "[ERR] C - \"$G/user:a\" - Subscription Violation - Subject \"secret\", Queue: \"q\", SID 2",
                         "[TRC] C - \"$G/user:a\" - <<- [SUB a..b 3]",
+                        "[DBG] C - \"$G/user:a\" - Invalid Subject",
                         "[TRC] C - \"$G/user:a\" - ->> [-ERR Invalid Subject]",
                         "[DBG] C - \"$G/user:a\" - Client connection closed: Client Closed");
     }

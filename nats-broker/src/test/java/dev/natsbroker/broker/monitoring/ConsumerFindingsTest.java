@@ -91,6 +91,8 @@ class ConsumerFindingsTest {
         if (remedy.startsWith("reset")) {
             server.api("CONSUMER.RESET.S.C", "{'seq':1}");
             server.work(2, 2, "+ACK");
+            assertThat(server.broker().json("/jsz?consumers=true").findValues("num_missed"))
+                    .allMatch(missed -> missed.asLong() == 0);
         } else {
             server.api("STREAM.MSG.DELETE.S", "{'seq':2}");
         }
@@ -113,6 +115,20 @@ class ConsumerFindingsTest {
             server.api("STREAM.PURGE.S", "{'filter':'S.b'}");
         }
         server.expectHealthy();
+    }
+
+    @Test
+    void shouldNotTakeAScheduleForAJob() {
+        server.stream("S", ",'retention':'workqueue','allow_msg_schedules':true");
+        server.consumer(",'filter_subject':'S.due'");
+        String headers = "NATS/1.0\r\nNats-Schedule: @every 1h\r\nNats-Schedule-Target: S.due\r\n\r\n";
+        try (WireClient planner = server.broker().connect(",\"headers\":true")) {
+            planner.send("HPUB S.plan %d %<d\r\n%s\r\n".formatted(headers.length(), headers));
+        }
+        server.publish("S.b", 1);
+        server.pass(31);
+
+        assertThat(server.expect("warning jobs_unclaimed").toString()).contains("holds 1 job ");
     }
 
     @Test

@@ -48,7 +48,7 @@ record ApiResponse(byte[] json, byte[] headers, @Nullable ApiError error, boolea
             RefusalCause cause = ErrorCauses.ofRequest(error);
             log.refused(
                     cause == RefusalCause.REQUEST_LIMIT ? Level.WARN : Level.DEBUG,
-                    request.refusal(cause, "has failed: " + error));
+                    request.refusal(cause, "is refused: " + error));
         }
         if (reply.length > 0) {
             account.publish(reply, headers, json);

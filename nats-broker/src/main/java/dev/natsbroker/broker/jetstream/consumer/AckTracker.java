@@ -8,6 +8,9 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.message.BulkAck;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.text.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -260,7 +263,8 @@ final class AckTracker {
             }
             return argument.isEmpty() ? 0 : GoDuration.parse(argument).toNanos();
         } catch (GoJsonException | IllegalArgumentException e) {
-            context.warn("bad NAK delay value: \"" + argument + '"');
+            context.refused(
+                    Level.WARN, RefusalCause.REQUEST_FAILED, "bad NAK delay value: " + Subjects.quote(argument));
             return 0;
         }
     }

@@ -454,6 +454,7 @@ public final class Consumer implements StreamListener {
         acks.settle(); // otherwise an ack in this batch would count as activity after the reset
         extensions.abandonHeld("the consumer was reset");
         extensions.rewind(from, sequence == 0);
+        context.misses.deliveredAgainFrom(from);
         state.start(from, 0);
         redelivery.reset();
         push.reset();

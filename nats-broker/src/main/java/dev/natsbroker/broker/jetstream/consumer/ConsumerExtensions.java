@@ -152,6 +152,7 @@ final class ConsumerExtensions {
         } else if (!context.state.pending().isPending(entry)
                 && context.stream.config().retention() == RetentionPolicy.WORK_QUEUE
                 && expectDeadLetterOf(sequence)) {
+            context.misses.exhaustedAcknowledged();
             context.state.log(context.consumerStore);
         }
     }

@@ -138,6 +138,17 @@ final class Misses {
         }
     }
 
+    /** Takes back the exhausted messages that a reset delivers again. */
+    void deliveredAgainFrom(long sequence) {
+        PendingMessages pending = context.state.pending();
+        for (int entry = 0; entry < pending.limit(); entry++) {
+            boolean isExhausted = pending.isUsed(entry) && !pending.isPending(entry);
+            if (isExhausted && pending.sequence(entry) >= sequence) {
+                exhaustedAcknowledged();
+            }
+        }
+    }
+
     private void changed(Tally tally) {
         tally.reported = Math.min(tally.reported, tally.count);
         tally.isUnlogged = true;
@@ -161,7 +172,8 @@ final class Misses {
 
     private void report(MissCause cause, long messages) {
         boolean isGivenUp = cause == MissCause.MAX_DELIVER;
-        String silence = Extensions.SILENCE + (isGivenUp ? "consumer_gave_up" : "consumer_missed");
+        String silence = Extensions.SILENCE
+                + (isGivenUp ? "consumer_gave_up" : context.config().direct() ? "source_missed" : "consumer_missed");
         boolean isSilenced = context.config().metadata().containsKey(silence)
                 || context.stream.config().metadata().containsKey(silence);
         RefusalCause refusal = isGivenUp ? RefusalCause.MESSAGE_GIVEN_UP : RefusalCause.MESSAGE_MISSED;

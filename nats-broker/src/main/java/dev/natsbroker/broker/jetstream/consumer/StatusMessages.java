@@ -34,7 +34,7 @@ final class StatusMessages {
     /** Responds to a pull request that is not accepted. It is counted, unless it only finds no message or is no longer the pinned client's. */
     void reject(byte[] subject, int offset, int length, String line) {
         if (!line.startsWith("404") && !line.startsWith("408") && !line.startsWith("423")) {
-            context.refused(Level.DEBUG, RefusalCause.REQUEST_INVALID, "refuses a pull request: " + line);
+            context.refused(Level.DEBUG, RefusalCause.REQUEST_FAILED, "refuses a pull request: " + line);
         }
         begin(line).put(LINE_END);
         publish(subject, offset, length, null);

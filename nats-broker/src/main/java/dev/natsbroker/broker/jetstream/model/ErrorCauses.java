@@ -70,10 +70,13 @@ public final class ErrorCauses {
         return isPassing(error) ? RefusalCause.STREAM_UNAVAILABLE : RefusalCause.MESSAGE_INVALID;
     }
 
-    /** The protocol has one code for a full stream and a failed one. Publishers use the limit of a subject to store each only once. */
+    /** The protocol has one code for a failed stream, a full one and too large a message. Publishers use the limit of a subject to store each only once. */
     private static RefusalCause ofStore(String description) {
-        if (!description.startsWith("maximum ")) {
+        if (description.startsWith("the store has failed")) {
             return RefusalCause.STORE_FAILED;
+        }
+        if (!description.startsWith("maximum ")) {
+            return RefusalCause.MESSAGE_INVALID;
         }
         return description.contains("per subject") ? RefusalCause.CONDITION_NOT_MET : RefusalCause.STREAM_FULL;
     }
@@ -86,7 +89,7 @@ public final class ErrorCauses {
         if (isOneOf(NO_STORAGE, error) || isOneOf(LIMITS, error)) {
             return RefusalCause.REQUEST_LIMIT;
         }
-        return isPassing(error) ? RefusalCause.REQUEST_UNAVAILABLE : RefusalCause.REQUEST_INVALID;
+        return isPassing(error) ? RefusalCause.REQUEST_UNAVAILABLE : RefusalCause.REQUEST_FAILED;
     }
 
     private static boolean isPassing(ApiError error) {

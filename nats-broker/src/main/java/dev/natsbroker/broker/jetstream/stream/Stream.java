@@ -316,6 +316,11 @@ public final class Stream {
         return commit.failure();
     }
 
+    /** The number of its messages that are schedules. */
+    public int scheduleCount() {
+        return schedules.count();
+    }
+
     /** The progress of the mirror, or null if the stream is not a mirror. */
     public @Nullable StreamSourceInfo mirrorInfo() {
         return origins.mirrorInfo();

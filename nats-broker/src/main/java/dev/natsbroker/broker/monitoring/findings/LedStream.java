@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param origins its mirror or its sources
  * @param consumers those of clients
  * @param links the consumers that mirrors and sources have created
+ * @param schedules how many of its messages are schedules
  * @param oldestAge the age of its oldest message; zero without one
  */
 record LedStream(
@@ -30,6 +31,7 @@ record LedStream(
         List<StreamSourceInfo> origins,
         List<LedConsumer> consumers,
         List<LedConsumer> links,
+        int schedules,
         Duration oldestAge) {
 
     record LedConsumer(ConsumerConfig config, ConsumerInfo info, ConsumerProgress progress) {
@@ -55,6 +57,7 @@ record LedStream(
                 mirror == null ? stream.sourceInfos() : List.of(mirror),
                 byDirect.getOrDefault(false, List.of()),
                 byDirect.getOrDefault(true, List.of()),
+                stream.scheduleCount(),
                 Duration.ofNanos(
                         store.messages() == 0 ? 0 : stream.ageOf(store.firstSequence(), store.firstTimeNanos())));
     }

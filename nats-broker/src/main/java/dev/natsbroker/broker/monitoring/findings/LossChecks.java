@@ -68,7 +68,7 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
         return Optional.of(stream.part(origin.name())
                 .warning(FindingKind.SOURCE_MISSED, "has missed messages of " + origin.name())
                 .because("The origin has removed up to " + Phrases.messages(origin.numMissed())
-                        + " while this stream was not connected to it.")
+                        + " by a limit or a purge while this stream was not connected to it.")
                 .remedy("Raise the limits of the origin, so that its messages outlast an interruption."
                         + Inspection.ENDS_BY_ITSELF));
     }
@@ -96,12 +96,13 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                         .since(loss.missed.first()));
     }
 
-    /** The filters of a work queue's consumers do not overlap, so what they do not account for is wanted by none. */
+    /** The filters of a work queue's consumers do not overlap, so what they do not account for is wanted by none, or is a schedule. */
     Optional<Finding> unclaimed(LedStream led) {
         if (config.retention() != RetentionPolicy.WORK_QUEUE || led.oldestAge().compareTo(PATIENCE) <= 0) {
             return Optional.empty();
         }
         long unclaimed = led.figures().messages()
+                - led.schedules()
                 - led.allConsumers().mapToLong(LedStream.LedConsumer::claimed).sum();
         return unclaimed <= 0
                 ? Optional.empty()

@@ -34,7 +34,8 @@ class BrokerMetersTest {
         registry.getMeters().stream().map(Meter::getId).forEach(id -> names.add(id.getName() + id.getTags()));
 
         assertThat(names)
-                .filteredOn(name -> !name.startsWith("nats.broker.findings["))
+                .filteredOn(
+                        name -> !name.startsWith("nats.broker.findings[") && !name.startsWith("nats.broker.refusals["))
                 .containsExactlyInAnyOrder(
                         "nats.broker.connections[]",
                         "nats.broker.connections.accepted[]",

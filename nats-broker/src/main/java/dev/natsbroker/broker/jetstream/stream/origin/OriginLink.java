@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.StreamConsumerSource;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.rules.LossRules;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -239,8 +240,9 @@ abstract class OriginLink {
                                 each -> each.source().isEmpty() || each.source().equals(">"));
         if (before > 0 && originSequence > before && takesAll && !LossRules.holdsState(source.name())) {
             long gap = originSequence - before;
+            boolean isSilenced = context.config().metadata().containsKey(Extensions.SILENCE + "source_missed");
             context.refused(
-                    Level.WARN,
+                    isSilenced ? Level.DEBUG : Level.WARN,
                     RefusalCause.MESSAGE_MISSED,
                     "has missed up to " + gap + " messages that '" + source.name()
                             + "' removed while it was not connected",

@@ -113,7 +113,7 @@ final class DirectReply {
     void status(byte[] status, byte[] reply, int offset, int length) {
         if (!hasCode(status, NOT_FOUND)) {
             RefusalCause cause =
-                    hasCode(status, UNAVAILABLE) ? RefusalCause.REQUEST_UNAVAILABLE : RefusalCause.REQUEST_INVALID;
+                    hasCode(status, UNAVAILABLE) ? RefusalCause.REQUEST_UNAVAILABLE : RefusalCause.REQUEST_FAILED;
             context.refused(
                     Level.DEBUG, cause, "refuses a direct get: " + text(status).strip());
         }

@@ -287,4 +287,9 @@ public final class ScheduledMessages {
             table.remove(entry.subject());
         }
     }
+
+    /** The number of stored messages that are schedules. */
+    public int count() {
+        return table.size();
+    }
 }
