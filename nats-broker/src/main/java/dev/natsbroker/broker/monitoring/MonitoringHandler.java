@@ -3,10 +3,16 @@ package dev.natsbroker.broker.monitoring;
 import dev.natsbroker.broker.runtime.ServerLog;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Locale;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
@@ -18,6 +24,7 @@ import reactor.netty.http.server.HttpServerResponse;
  * {@link #attach} may be called from any.
  */
 final class MonitoringHandler {
+    private static final int MOVED_PERMANENTLY = 301;
     private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
 
@@ -71,6 +78,10 @@ final class MonitoringHandler {
     Publisher<Void> handle(HttpServerRequest request, HttpServerResponse response) {
         String uri = request.uri();
         int mark = uri.indexOf('?');
+        String clean = cleaned(request.fullPath());
+        if (!clean.equals(request.fullPath())) {
+            return redirect(clean, mark < 0 ? "" : uri.substring(mark), request, response);
+        }
         String page = below(basePath, request.fullPath());
         if (page == null || !pages().has(page)) {
             Attached other = attached;
@@ -79,6 +90,29 @@ final class MonitoringHandler {
                     : notFound(request, response);
         }
         return send(render(page, mark < 0 ? "" : uri.substring(mark + 1)), request, response);
+    }
+
+    /** The path without empty parts, {@code .} and {@code ..}. A slash at its end stays. */
+    private static String cleaned(String path) {
+        Deque<String> parts = new ArrayDeque<>();
+        for (String part : path.split("/", -1)) {
+            if (part.equals("..")) {
+                parts.pollLast();
+            } else if (!part.isEmpty() && !part.equals(".")) {
+                parts.add(part);
+            }
+        }
+        return '/' + String.join("/", parts) + (path.endsWith("/") && !parts.isEmpty() ? "/" : "");
+    }
+
+    /** prometheus-nats-exporter depends on this: it appends {@code /varz} to a URL that may end with a slash. */
+    private Publisher<Void> redirect(
+            String path, String query, HttpServerRequest request, HttpServerResponse response) {
+        String escaped = Stream.of(path.split("/", -1))
+                .map(part -> URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20"))
+                .collect(Collectors.joining("/"));
+        response.header(HttpHeaderNames.LOCATION, escaped + query);
+        return send(Page.text(MOVED_PERMANENTLY, "Moved Permanently\n"), request, response);
     }
 
     /** The part of a path after the base path; null for a path outside it. */

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.RepeatedTest;
@@ -95,8 +97,32 @@ class MonitoringServerTest {
         }
     }
 
+    /** The locations are those of nats-server. */
+    @Test
+    void shouldRedirectToTheCleanPath() {
+        Map<String, String> locations = Map.of(
+                "//varz", "/varz",
+                "//varz?a=1&b=%20", "/varz?a=1&b=%20",
+                "/x/../varz", "/varz",
+                "/../varz", "/varz",
+                "/varz/.", "/varz",
+                "/varz//", "/varz/",
+                "//", "/",
+                "/%2Fvarz", "/varz",
+                "//a%20b", "/a%20b",
+                "/nats//varz", "/nats/varz");
+        try (MonitoredBroker broker = MonitoredBroker.start()) {
+            locations.forEach((path, location) -> {
+                HttpResponse<String> response = broker.get(path);
+
+                assertThat(response.statusCode()).as(path).isEqualTo(301);
+                assertThat(response.headers().firstValue("location")).hasValue(location);
+            });
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"/varz/", "/VARZ", "/nothing", "/expvarz", "/debug/vars/x", "/debug", "//varz", "/varz/."})
+    @ValueSource(strings = {"/varz/", "/VARZ", "/nothing", "/expvarz", "/debug/vars/x", "/debug"})
     void shouldNotFindOtherPaths(String path) {
         try (MonitoredBroker broker = MonitoredBroker.start()) {
             HttpResponse<String> response = broker.get(path);
