@@ -317,10 +317,11 @@ public final class ClusterMember implements MetaGroup.Listener {
 
     private void serversChanged() {
         updateVoters();
-        // A server with an empty store learns of the removal of its predecessor.
+        // A server that has started again learns of the removal of an earlier run.
         ServerRecord own = cluster.catalog().servers().get(cluster.self());
         boolean wasRemoved = isRemoved;
-        isRemoved = own != null && own.removed() && own.profile().store().equals(identity.store());
+        isRemoved =
+                own != null && own.excludes(identity.store(), cluster.server().id());
         if (isRemoved && !wasRemoved) {
             cluster.log()
                     .warn(

@@ -259,7 +259,8 @@ public final class ClusterNode {
                 member == null ? Map.of() : member.groups().progress(),
                 recoveryStatus(),
                 ReleaseNumber.OWN.number(),
-                new HaAssets(engine.options().limits().maxHaAssets(), replicatedConsumers));
+                new HaAssets(engine.options().limits().maxHaAssets(), replicatedConsumers),
+                setup.server().id());
         livePeers.heard(self, own);
         if (member != null) {
             member.noteLeaders();

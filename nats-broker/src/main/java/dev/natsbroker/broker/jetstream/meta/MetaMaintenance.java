@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.meta;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
-import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The meta leader's background work: it adds servers, moves streams that lack replicas, unfreezes streams whose move is stuck, and removes
@@ -61,16 +62,25 @@ public final class MetaMaintenance {
         List<ServerRecord> found = new ArrayList<>();
         meta.livePeers().online().forEach((name, heartbeat) -> {
             ServerRecord known = meta.catalog().servers().get(name);
-            ServerProfile profile = heartbeat.profile();
-            boolean isNew = known == null
-                    || (known.removed()
-                            ? !known.profile().store().equals(profile.store())
-                            : !known.profile().equals(profile));
-            if (isNew && (heartbeat.bootstrapRecord() == null || bootstrapRecord.equals(heartbeat.bootstrapRecord()))) {
-                found.add(new ServerRecord(name, profile, false));
+            ServerRecord next = recordOf(name, heartbeat, known);
+            if (!next.equals(known)
+                    && (heartbeat.bootstrapRecord() == null || bootstrapRecord.equals(heartbeat.bootstrapRecord()))) {
+                found.add(next);
             }
         });
         return found;
+    }
+
+    /**
+     * A removed server that has started again is a member, whatever store it has. That is as safe as the return of a server that was only down:
+     * it has never left the groups of its streams, and learns from the catalog which of them are gone.
+     */
+    private static ServerRecord recordOf(String name, Heartbeat heartbeat, @Nullable ServerRecord known) {
+        if (known == null || !known.excludes(heartbeat.profile().store(), heartbeat.run())) {
+            return new ServerRecord(name, heartbeat.profile());
+        }
+        // An older version has not noted the run that it removed, so it may be this one.
+        return known.removedRun() == null && !heartbeat.run().isEmpty() ? known.removedIn(heartbeat.run()) : known;
     }
 
     /** Removes a server; its streams move to others as soon as there are enough of them. */
@@ -79,7 +89,8 @@ public final class MetaMaintenance {
             if (meta.catalog().serverNames(false).equals(Set.of(server.name()))) {
                 throw JetStreamError.RAFT_GENERAL.toException("the last server of a cluster cannot be removed");
             }
-            change.servers().add(new ServerRecord(server.name(), server.profile(), true));
+            Heartbeat last = meta.livePeers().lastOf(server.name());
+            change.servers().add(server.removedIn(last == null ? "" : last.run()));
         });
     }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param recovery what it knows of rescues and of other clusters
  * @param release its {@link ReleaseNumber}, which is taken from the profile if it sends none
  * @param haAssets its limit of replicated streams and consumers, and the consumers that it knows
+ * @param run its server id, which is new at each start; empty before version 0.5.0
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -35,7 +36,8 @@ public record Heartbeat(
         Map<String, ReplicaProgress> replicas,
         RecoveryStatus recovery,
         int release,
-        HaAssets haAssets) {
+        HaAssets haAssets,
+        String run) {
 
     /** The topic on which heartbeats are broadcast. */
     public static final String TOPIC = "heartbeat";
@@ -58,6 +60,7 @@ public record Heartbeat(
         replicas = Objects.requireNonNullElse(replicas, Map.of());
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);
         haAssets = Objects.requireNonNullElse(haAssets, HaAssets.NONE);
+        run = Objects.requireNonNullElse(run, "");
         release = release == 0 ? ReleaseNumber.of(profile).number() : release;
     }
 

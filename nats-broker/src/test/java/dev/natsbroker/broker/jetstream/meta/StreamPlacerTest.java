@@ -33,7 +33,7 @@ class StreamPlacerTest {
     private void add(String name, boolean isOnline, String... tags) {
         ServerProfile profile = new ServerProfile("store", "C", List.of(tags), 1_000, 1_000);
         CatalogChange change = CatalogChange.empty(catalog.revision() + 1);
-        change.servers().add(new ServerRecord(name, profile, false));
+        change.servers().add(new ServerRecord(name, profile));
         catalog.apply(change);
         livePeers.heard(
                 name,
@@ -49,7 +49,8 @@ class StreamPlacerTest {
                         Map.of(),
                         RecoveryStatus.NONE,
                         ReleaseNumber.OWN.number(),
-                        HaAssets.NONE));
+                        HaAssets.NONE,
+                        ""));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

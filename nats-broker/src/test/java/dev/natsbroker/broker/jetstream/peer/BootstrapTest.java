@@ -60,7 +60,8 @@ class BootstrapTest {
                 Map.of(),
                 RecoveryStatus.NONE,
                 ReleaseNumber.OWN.number(),
-                HaAssets.NONE);
+                HaAssets.NONE,
+                "");
     }
 
     private static final class Clock implements ClusterClock {

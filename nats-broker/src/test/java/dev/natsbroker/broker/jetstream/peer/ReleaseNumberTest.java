@@ -43,7 +43,7 @@ class ReleaseNumberTest {
             public void after(Duration delay, Executor owner, Runnable task) {}
         });
 
-        String older = OlderServers.keepingNoMessages(nobody, List.of(new ServerRecord("a", stored, false)));
+        String older = OlderServers.keepingNoMessages(nobody, List.of(new ServerRecord("a", stored)));
 
         assertThat(older).isEqualTo(waits ? "a" : null);
     }
