@@ -20,11 +20,11 @@ groups:
           description: >-
             Check that the servers are scheduled, and that Prometheus scrapes them with the labels in this rule.
       - alert: NatsServerMissing
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind="server_missing"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"server_missing|server_removed"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Server {{ $labels.instance }} cannot reach all servers of its cluster
+          summary: Server {{ $labels.instance }} cannot reach all servers of its cluster, or one was removed and still runs
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsServerTooOld
         expr: sum without (severity) (nats_broker_findings{job="nats",kind="server_too_old"}) > 0
@@ -62,11 +62,11 @@ groups:
           summary: Server {{ $labels.instance }} knows streams without a leader
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsReplicasLagging
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"replica_lagging|replica_offline|meta_not_current|move_stalled"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"replicas_missing|replica_lagging|replica_offline|meta_not_current|move_stalled"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Server {{ $labels.instance }} knows replicas that are behind
+          summary: Server {{ $labels.instance }} knows replicas that are missing or behind
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsStoreProblem
         expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"store_failed|stream_failed|takeover_incomplete|disk_space",severity="problem"}) > 0
@@ -186,11 +186,18 @@ groups:
           summary: Consumers on {{ $labels.instance }} cannot store their dead letters
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsCertificateExpiring
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind="certificate_expiry"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"certificate_expiry|jwt_expiry"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A certificate of {{ $labels.instance }} has less than 30 days left
+          summary: A certificate or JWT of {{ $labels.instance }} expires soon
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsConfigurationDiffers
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"config_not_applied|certificate_not_loaded|config_mismatch"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} runs with another configuration than its files or its cluster
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsServerUnhealthy
         expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"server_not_ready|server_out_of_memory|account_not_served"}) > 0

@@ -26,6 +26,17 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsServerMissing"}', value: 1}]
+  - name: ConfigurationDiffers
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="config_not_applied",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="certificate_not_loaded",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="config_mismatch",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsConfigurationDiffers"}', value: 3}]
   - name: ServerTooOld
     interval: 1m
     input_series:

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.WeightedDestination;
 import dev.natsbroker.broker.config.conf.ConfigException;
+import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,6 +32,17 @@ final class OptionsSource {
         } catch (ConfigException e) {
             throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /**
+     * Reads the options through {@code files}.
+     *
+     * @throws ConfigException if they cannot be read
+     */
+    BrokerOptions read(ConfigFiles files, BrokerOptions base) {
+        return commandLine
+                .load(new ConfigLoader(files, System::getenv, OptionsSource::checkMapping), base)
+                .options();
     }
 
     /** Whether there is a configuration file, which may have changed since it was read. */

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.LogOptions;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -93,6 +94,7 @@ final class ServerProcess {
                 .options(options)
                 .log(log)
                 .reloadOnRequest(this::reloadOnRequest)
+                .optionsReader(this::readAsAStartWould)
                 .start();
         broker = started;
         StartCache.ofThisProcess().report(log, options.cluster().port() != 0);
@@ -253,22 +255,41 @@ final class ServerProcess {
             return notReloaded("can only reload config when a file is provided using -c or --config");
         }
         try {
+            running.reloadFrom(() -> readForReload(running.options()));
+            log().reconfigure(ServerLogSettings.of(running.options().log()));
+            log().info("Reloaded server configuration ("
+                    + running.options().process().configDigest() + ")");
+            return null;
+        } catch (IllegalArgumentException | IOException e) {
+            return notReloaded(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private BrokerOptions readForReload(BrokerOptions inForce) {
+        try {
             LoadedConfig loaded = source.load(base);
             if (loaded.empty()) {
-                throw new UnusableOptionsException(String.join("\n", loaded.warnings()));
+                throw new IllegalArgumentException(String.join("\n", loaded.warnings()));
             }
-            checkFiles(loaded.options(), running.options()); // the broker checks the rest before it changes anything
+            checkFiles(loaded.options(), inForce); // the broker checks the rest before it changes anything
             loaded.warnings().forEach(log()::warn);
             loaded.notes().forEach(log()::warn);
             allowNamelessCertificates(loaded.options());
-            running.reload(loaded.options());
-            log().reconfigure(ServerLogSettings.of(loaded.options().log()));
-            log().info("Reloaded server configuration ("
-                    + loaded.options().process().configDigest() + ")");
-            return null;
-        } catch (UnusableOptionsException | IllegalArgumentException | IOException e) {
-            return notReloaded(String.valueOf(e.getMessage()));
+            return loaded.options();
+        } catch (UnusableOptionsException | IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private BrokerOptions readAsAStartWould(ConfigFiles files) {
+        BrokerOptions options = source.read(files, base);
+        NatsBroker running = broker;
+        try {
+            checkFiles(options, running == null ? options : running.options());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        return options;
     }
 
     private String notReloaded(String problem) {

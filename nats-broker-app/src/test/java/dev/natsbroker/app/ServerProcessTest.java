@@ -166,11 +166,17 @@ class ServerProcessTest {
             Files.writeString(file, "nonsense");
             operator.getOutputStream().write(request);
             String refused = readLine(operator) + readLine(operator);
+            operator.getOutputStream()
+                    .write("PUB $SYS.REQ.SERVER.PING.FINDINGSZ answers 0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            String findings = readLine(operator) + readLine(operator);
 
             // then
             server.awaitLine("[INF] Reloaded server configuration");
             assertThat(done).startsWith("MSG answers").doesNotContain("error");
             assertThat(refused).startsWith("MSG answers").contains("\"code\":500", "nats.conf:1");
+            assertThat(findings)
+                    .contains("has rejected a reload", "The next start will fail")
+                    .doesNotContain("nonsense");
         }
     }
 

@@ -9,6 +9,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,10 +153,21 @@ public final class NatsBroker implements AutoCloseable {
     /**
      * Applies the differences between {@code newOptions} and the current options without closing connections.
      *
-     * @throws IllegalArgumentException if something changed that cannot change while the broker runs; nothing is applied then
+     * @throws IllegalArgumentException if something changed that cannot change while the broker runs; nothing is applied then, and
+     *     the broker has a finding until a reload succeeds
      */
     public void reload(BrokerOptions newOptions) {
-        runtime.reload(newOptions);
+        runtime.reload(() -> newOptions);
+    }
+
+    /**
+     * Like {@link #reload}, but the findings also tell if {@code source} fails with an {@link IllegalArgumentException}.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void reloadFrom(Supplier<BrokerOptions> source) {
+        runtime.reload(source);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -15,6 +16,7 @@ import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ public final class NatsBrokerBuilder {
     private Interceptors interceptors = Interceptors.NONE;
     private @Nullable Duration electionTimeout;
     private @Nullable Runnable reload;
+    private @Nullable Function<ConfigFiles, BrokerOptions> reader;
 
     NatsBrokerBuilder() {}
 
@@ -92,6 +95,18 @@ public final class NatsBrokerBuilder {
     }
 
     /**
+     * Says how the next start would read the options from their files, so that the findings can tell whether it would fail.
+     *
+     * @param newReader fails with an {@link IllegalArgumentException} if the files have an error
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public NatsBrokerBuilder optionsReader(Function<ConfigFiles, BrokerOptions> newReader) {
+        this.reader = newReader;
+        return this;
+    }
+
+    /**
      * Intercepts client connections, for tests; none by default.
      *
      * @hidden
@@ -143,7 +158,7 @@ public final class NatsBrokerBuilder {
      */
     public NatsBroker start() {
         try {
-            BrokerRuntime runtime = new BrokerRuntime(options, environment());
+            BrokerRuntime runtime = new BrokerRuntime(options, environment(), reader);
             runtime.start(reload);
             return new NatsBroker(runtime);
         } catch (IllegalArgumentException | BindFailedException | IOException e) {

@@ -32,8 +32,8 @@ public final class SimulatedMachine extends Machine {
 
     /** Starts a broker; {@code options} must not ask for JetStream or monitoring, which have threads of their own. */
     public NatsBroker start(BrokerOptions options, BrokerClock clock, RandomGenerator random, ServerLog log) {
-        BrokerRuntime runtime =
-                new BrokerRuntime(options, new Environment(clock, random, log, Disk.system(), this, Interceptors.NONE));
+        BrokerRuntime runtime = new BrokerRuntime(
+                options, new Environment(clock, random, log, Disk.system(), this, Interceptors.NONE), null);
         try {
             runtime.start(null);
         } catch (IOException e) {

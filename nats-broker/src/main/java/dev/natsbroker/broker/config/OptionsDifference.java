@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
+import dev.natsbroker.broker.config.option.OptionChanges;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * The differences between the running options and those read for a reload.
@@ -30,6 +32,16 @@ public final class OptionsDifference {
     /** The changes that prevent the reload, one message per option; empty if the reload can be applied. */
     public List<String> refused() {
         return refused;
+    }
+
+    /**
+     * The names of the options that prevent the reload, without their values.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public List<String> refusedOptions() {
+        return refused.stream().map(OptionChanges::optionOf).toList();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.auth.JwtValidity;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
@@ -137,6 +138,36 @@ public interface BrokerView {
     @API(status = API.Status.INTERNAL)
     default Refusals refusals() {
         return new Refusals(clients().log(), clients().clock());
+    }
+
+    /**
+     * The certificates and credentials in use.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default LoadedCredentials credentials() {
+        return LoadedCredentials.NONE;
+    }
+
+    /**
+     * The JWTs in use that expire, apart from those of clients.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default List<JwtValidity> expiringJwts() {
+        return List.of();
+    }
+
+    /**
+     * How the wanted configuration differs from the one in effect; null if it does not. Reads the configuration file.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default @Nullable UnappliedConfiguration unappliedConfiguration() {
+        return null;
     }
 
     /** Whether clients are accepted. */

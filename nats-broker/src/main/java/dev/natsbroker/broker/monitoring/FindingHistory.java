@@ -26,6 +26,7 @@ public final class FindingHistory {
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, Seen> seen = new HashMap<>();
     private final Map<String, Trend> trends = new HashMap<>();
+    private final Map<String, Seen> changes = new HashMap<>();
     private long slowPeers;
     private @Nullable Moment slowPeerSeen;
 
@@ -64,6 +65,17 @@ public final class FindingHistory {
             return trend.growth;
         });
         return growth.timeFor(limit - used);
+    }
+
+    /** For how long the checks have known the change that {@code key} names. */
+    public Duration ageOfChange(String key, Moment now) {
+        return locked(() -> {
+            changes.values().removeIf(change -> isOld(change.last, now));
+            Seen before = changes.get(key);
+            Moment first = before == null ? now : before.first;
+            changes.put(key, new Seen("", first, now));
+            return first.until(now);
+        });
     }
 
     /** When the number of servers that were closed as slow consumers was last seen to rise. */

@@ -11,6 +11,8 @@ import dev.natsbroker.broker.transport.OpenSockets;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import reactor.netty.http.server.HttpServer;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.resources.LoopResources;
+import reactor.netty.tcp.SslProvider;
 
 /**
  * Serves {@link Pages} over HTTP or HTTPS, on a thread of its own so that slow HTTP readers never delay NATS clients. Paths that are not
@@ -41,13 +44,20 @@ public final class MonitoringServer implements AutoCloseable {
     private final LoopResources loops;
     private final DisposableServer server;
     private final OpenSockets connections;
+    /** Null for HTTP. */
+    private final @Nullable AtomicReference<SslProvider> tls;
 
     private MonitoringServer(
-            MonitoringHandler handler, LoopResources loops, DisposableServer server, OpenSockets connections) {
+            MonitoringHandler handler,
+            LoopResources loops,
+            DisposableServer server,
+            OpenSockets connections,
+            @Nullable AtomicReference<SslProvider> tls) {
         this.handler = handler;
         this.loops = loops;
         this.server = server;
         this.connections = connections;
+        this.tls = tls;
     }
 
     /**
@@ -71,13 +81,14 @@ public final class MonitoringServer implements AutoCloseable {
         HttpServer http = http(options.monitorHost(), port)
                 .doOnChannelInit(connections.tracker())
                 .handle(handler::handle);
-        HttpServer secured = secure ? secured(http, options.tls()) : http;
+        AtomicReference<SslProvider> tls = secure ? new AtomicReference<>(providerOf(options.tls())) : null;
+        HttpServer secured = tls == null ? http : secured(http, tls);
         LoopResources loops = LoopResources.create("nats-monitor", 1, true);
         boolean preferNative = options.engine().transport() != EngineOptions.Transport.NIO;
         try {
             DisposableServer bound = secured.runOn(loops, preferNative).bindNow(BIND_TIMEOUT);
             new AcceptGuard(AcceptGuard.Kind.MONITORING, () -> secure, log).addTo(bound);
-            MonitoringServer server = new MonitoringServer(handler, loops, bound, connections);
+            MonitoringServer server = new MonitoringServer(handler, loops, bound, connections, tls);
             log.info("Starting " + (secure ? "https" : "http") + " monitor on "
                     + hostAndPort(options.monitorHost(), server.address().getPort()));
             return server;
@@ -107,11 +118,34 @@ public final class MonitoringServer implements AutoCloseable {
                         decoder.maxInitialLineLength(REQUEST_LINE_MAX).maxHeaderSize(HEADERS_MAX));
     }
 
-    private static HttpServer secured(HttpServer http, @Nullable TlsOptions tls) {
+    private static SslProvider providerOf(@Nullable TlsOptions tls) {
         if (tls == null) {
             throw BindFailedException.ofMonitoring("TLS cert and key required for HTTPS", null);
         }
-        return http.secure(spec -> spec.sslContext(TlsSetup.httpsContext(tls))).doOnChannelInit(TlsSetup.httpsGuard());
+        return SslProvider.builder().sslContext(TlsSetup.httpsContext(tls)).build();
+    }
+
+    /** The mapping is asked for each connection, with or without a server name, and so finds a renewed certificate. */
+    private static HttpServer secured(HttpServer http, AtomicReference<SslProvider> tls) {
+        return http.secure(spec -> spec.sslContext(
+                                Objects.requireNonNull(tls.get()).getSslContext())
+                        .setSniAsyncMappings((name, promise) -> promise.setSuccess(tls.get())))
+                .doOnChannelInit(TlsSetup.httpsGuard());
+    }
+
+    /**
+     * Loads the certificate of a reload, and returns the action that gives it to new connections.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public Runnable prepareReload(BrokerOptions next) {
+        AtomicReference<SslProvider> present = tls;
+        if (present == null || next.tls() == null) {
+            return () -> {};
+        }
+        SslProvider renewed = providerOf(next.tls());
+        return () -> present.set(renewed);
     }
 
     private static String hostAndPort(String host, int port) {

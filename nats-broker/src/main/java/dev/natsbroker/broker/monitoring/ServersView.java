@@ -5,6 +5,7 @@ import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
+import dev.natsbroker.broker.cluster.route.PeerConfigurations;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -46,6 +47,16 @@ public interface ServersView {
      */
     @API(status = API.Status.INTERNAL)
     default List<String> missingServers() {
+        return List.of();
+    }
+
+    /**
+     * In what the configuration of this server differs from those of its cluster.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default List<PeerConfigurations.Difference> configurationDifferences() {
         return List.of();
     }
 

@@ -20,16 +20,17 @@ public enum TlsPort {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Null if the port has no TLS. */
+    /** Null if the port is not open, or has no TLS. */
     public @Nullable TlsOptions tlsIn(BrokerOptions options) {
         return switch (this) {
             case CLIENT -> options.tls();
-            case WEBSOCKET -> options.webSocket().tls();
-            case MQTT -> options.mqtt().tls();
-            case CONSOLE -> options.console().tls();
-            case CLUSTER -> options.cluster().tls();
-            case GATEWAY -> options.gateway().tls();
-            case LEAFNODE -> options.leafNodes().tls();
+            case WEBSOCKET ->
+                options.webSocket().enabled() ? options.webSocket().tls() : null;
+            case MQTT -> options.mqtt().enabled() ? options.mqtt().tls() : null;
+            case CONSOLE -> options.console().enabled() ? options.console().tls() : null;
+            case CLUSTER -> options.cluster().enabled() ? options.cluster().tls() : null;
+            case GATEWAY -> options.gateway().enabled() ? options.gateway().tls() : null;
+            case LEAFNODE -> options.leafNodes().enabled() ? options.leafNodes().tls() : null;
         };
     }
 }

@@ -161,6 +161,9 @@ public enum RefusalCause {
             "Raise the maximum packet size of the device, send less at once, or use subjects that are valid topics."),
 
     // ---- the server itself ----
+    RELOAD_REJECTED(
+            "has rejected {reload}",
+            "Correct the configuration, or restart the server if it has a change that needs that."),
     REPLICATION_DROPPED(
             "has dropped {message} of the JetStream cluster",
             "Check that all servers run the same version, or two that follow each other."),

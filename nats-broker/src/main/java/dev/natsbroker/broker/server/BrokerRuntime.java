@@ -3,6 +3,7 @@ package dev.natsbroker.broker.server;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
+import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,7 @@ public final class BrokerRuntime {
     private final LoginServices logins;
     private final ServerConfiguration initial;
     private final AuthService auth;
+    private final ConfigurationWatch configuration;
     private final BrokerState state;
     private final ServerContext server;
     private volatile @Nullable ClusterService cluster;
@@ -61,9 +64,11 @@ public final class BrokerRuntime {
     /**
      * Checks the options, and sets up what every broker has: event loops, accounts and authentication.
      *
+     * @param reader reads the options from their files as a start would; null if an application has made them
      * @throws IllegalArgumentException if the options cannot be used
      */
-    public BrokerRuntime(BrokerOptions given, Environment outside) {
+    public BrokerRuntime(
+            BrokerOptions given, Environment outside, @Nullable Function<ConfigFiles, BrokerOptions> reader) {
         Refusals refusals = new Refusals(outside.log(), outside.clock());
         Environment environment = outside.withLog(refusals);
         this.logins = LoginServices.of(given, environment, this::clusterName);
@@ -87,15 +92,17 @@ public final class BrokerRuntime {
                 clock,
                 environment.random(),
                 memory);
+        this.configuration = new ConfigurationWatch(environment, reader);
         this.state = services.add(new BrokerState(
-                options,
+                initial,
                 clock,
                 logins.serverId(),
                 clients,
                 accounts,
                 network.contexts(),
                 memory,
-                auth::accountToken,
+                auth,
+                configuration,
                 refusals));
         this.server = new ServerContext(environment, state, network, control, memory);
     }
@@ -121,7 +128,9 @@ public final class BrokerRuntime {
         banner.printHead(server.network().transport());
         lifecycle.lock();
         try {
-            openServices(reloadOnRequest);
+            configuration.applied(state.options(), List.of());
+            openServices(
+                    reloadOnRequest == null ? null : () -> configuration.attempt(reloadOnRequest, state.options()));
             services.start();
             state.markRunning(true);
         } catch (IOException | RuntimeException e) {
@@ -203,9 +212,22 @@ public final class BrokerRuntime {
         return state.monitoring();
     }
 
-    /** Applies what differs from the current options; see {@link Service#prepareReload}. */
-    public void reload(BrokerOptions given) {
-        locked(() -> applyAndWarn(given));
+    /**
+     * Applies what differs from the current options; see {@link Service#prepareReload}.
+     *
+     * @param source fails with an {@link IllegalArgumentException} if it cannot read the options
+     */
+    public void reload(Supplier<BrokerOptions> source) {
+        locked(() -> {
+            BrokerOptions given = null;
+            try {
+                given = source.get();
+                applyAndWarn(given);
+            } catch (IllegalArgumentException e) {
+                configuration.rejected(given, state.options());
+                throw e;
+            }
+        });
         auth.lookUpAgain();
     }
 
@@ -216,6 +238,7 @@ public final class BrokerRuntime {
         }
         List<String> known = state.options().warnings();
         apply(reloaded.options());
+        configuration.applied(state.options(), reloaded.deferred());
         ClusterService others = cluster;
         if (others != null) {
             others.reloaded();

@@ -1,21 +1,25 @@
 package dev.natsbroker.broker.server;
 
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.auth.JwtValidity;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.FindingHistory;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.UnappliedConfiguration;
 import dev.natsbroker.broker.monitoring.refusals.Refusals;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.server.admin.MonitoringPort;
+import dev.natsbroker.broker.server.auth.AuthService;
 import dev.natsbroker.broker.server.clients.ClientPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.service.Part;
@@ -27,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The broker's state as its services, monitoring and the application see it. {@link BrokerRuntime} writes; any thread may read. */
@@ -38,12 +41,14 @@ final class BrokerState implements BrokerView, Service {
     private final Accounts accounts;
     private final List<LoopContext> loops;
     private final MemoryWatch memory;
-    private final UnaryOperator<String> accountTokens;
+    private final AuthService auth;
+    private final ConfigurationWatch configuration;
     private final Refusals refusals;
     private final Moment startedAt;
     private final FindingHistory findingHistory = new FindingHistory();
     private final Map<String, PartView> parts = new ConcurrentHashMap<>();
     private volatile BrokerOptions options;
+    private volatile LoadedCredentials credentials;
     private volatile Moment optionsLoadedAt;
     private volatile @Nullable InetSocketAddress clientAddress;
     private volatile @Nullable InetSocketAddress webSocketAddress;
@@ -54,23 +59,26 @@ final class BrokerState implements BrokerView, Service {
     private volatile boolean lameDuck;
 
     BrokerState(
-            BrokerOptions options,
+            ServerConfiguration initial,
             BrokerClock clock,
             String serverId,
             Clients clients,
             Accounts accounts,
             List<LoopContext> loops,
             MemoryWatch memory,
-            UnaryOperator<String> accountTokens,
+            AuthService auth,
+            ConfigurationWatch configuration,
             Refusals refusals) {
-        this.options = options;
+        this.options = initial.options();
+        this.credentials = initial.credentials();
         this.clock = clock;
         this.serverId = serverId;
         this.clients = clients;
         this.accounts = accounts;
         this.loops = loops;
         this.memory = memory;
-        this.accountTokens = accountTokens;
+        this.auth = auth;
+        this.configuration = configuration;
         this.refusals = refusals;
         this.startedAt = Moment.now(clock);
         this.optionsLoadedAt = startedAt;
@@ -117,6 +125,7 @@ final class BrokerState implements BrokerView, Service {
     public Runnable prepareReload(ServerConfiguration next) {
         return () -> {
             options = next.options();
+            credentials = next.credentials();
             optionsLoadedAt = Moment.now(clock);
         };
     }
@@ -198,7 +207,22 @@ final class BrokerState implements BrokerView, Service {
 
     @Override
     public String accountToken(String account) {
-        return accountTokens.apply(account);
+        return auth.accountToken(account);
+    }
+
+    @Override
+    public LoadedCredentials credentials() {
+        return credentials;
+    }
+
+    @Override
+    public List<JwtValidity> expiringJwts() {
+        return auth.expiringJwts();
+    }
+
+    @Override
+    public @Nullable UnappliedConfiguration unappliedConfiguration() {
+        return running ? configuration.compare(this) : null;
     }
 
     @Override

@@ -13,10 +13,12 @@ import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.PortUserAuthenticator;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
+import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.accounts.AccountService;
 import dev.natsbroker.broker.server.auth.LoginServices;
+import dev.natsbroker.broker.server.cluster.ClusterService;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -53,8 +55,10 @@ final class ConfigurationCheck {
                 : null;
         BrokerOptions options = operator == null ? given : operator.options();
         options.validate();
-        if (logins == null) { // a start has loaded these files already
+        LoadedCredentials credentials = LoadedCredentials.of(options);
+        if (logins == null) { // at a start, the services load these files
             LoginServices.resolverClient(options.authorization().operator(), clock);
+            ClusterService.check(options, clock, log);
         }
         EventLoops.requireAvailable(options.engine().transport());
         AccountService.requireUsable(options, environment.random());
@@ -74,7 +78,8 @@ final class ConfigurationCheck {
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),
-                tlsOfParts(options, clock, log));
+                tlsOfParts(options, clock, log),
+                credentials);
     }
 
     private static Map<String, TlsSetup> tlsOfParts(BrokerOptions options, BrokerClock clock, ServerLog log) {

@@ -296,7 +296,17 @@ final class PackageTable {
         serviceRow("server.admin", "system", "cluster.leaf", "jetstream.model");
         // Opens the services; only the root depends on it.
         row("server", ALLOWED.keySet().toArray(String[]::new));
-        row("", "server", "server.service", "config", "disk", "monitoring", "runtime", "transport", "jetstream.engine");
+        row(
+                "",
+                "server",
+                "server.service",
+                "config",
+                "config.conf",
+                "disk",
+                "monitoring",
+                "runtime",
+                "transport",
+                "jetstream.engine");
     }
 
     private PackageTable() {}

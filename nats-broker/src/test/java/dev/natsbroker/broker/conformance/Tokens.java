@@ -19,7 +19,7 @@ public final class Tokens {
     }
 
     /** A token of this type about {@code subject}. {@code more} are further claims, {@code nats} those of NATS; both may be empty. */
-    static String sign(NKey issuer, String subject, String type, String more, String nats) {
+    public static String sign(NKey issuer, String subject, String type, String more, String nats) {
         String claims = "{'jti':'x','iat':" + SIGNED + ",'iss':'" + issuer.publicKey() + "','name':'" + type
                 + "','sub':'"
                 + subject + "'" + comma(more) + ",'nats':{" + nats + (nats.isEmpty() ? "" : ",") + "'type':'" + type

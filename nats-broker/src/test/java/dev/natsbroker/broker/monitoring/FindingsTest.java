@@ -12,9 +12,6 @@ import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import dev.natsbroker.broker.runtime.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -287,46 +284,6 @@ class FindingsTest {
 
             assertThat(expect("warning client_dropped").path("cause").asString())
                     .startsWith("This concerns \"slow\" at 127.0.0.1");
-        }
-    }
-
-    @Test
-    void shouldFindACertificateThatExpires() throws IOException {
-        String tls = "websocket { listen: '127.0.0.1:-1', tls { cert_file: '%s', key_file: '%s' } }";
-        restart(tls.formatted(copy("server-cert.pem"), copy("server-key.pem")));
-        Instant end = new CertificateExpiry(broker.view()).of(TlsPort.WEBSOCKET);
-        expect();
-
-        broker.clock().setBy(Duration.between(MonitoredBroker.START, end).minusDays(20));
-        expect("warning certificate_expiry");
-        broker.clock().setBy(Duration.ofDays(15));
-        assertThat(expect("problem certificate_expiry").path("title").asString())
-                .endsWith("expires in 5 days");
-    }
-
-    private Path copy(String name) throws IOException {
-        try (InputStream resource = FindingsTest.class.getResourceAsStream(name)) {
-            return Files.write(
-                    folder.resolve(name), Objects.requireNonNull(resource).readAllBytes());
-        }
-    }
-
-    @Test
-    void shouldFindConfiguredServersThatDoNotRespond() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-            String conf = """
-                    cluster { name: east, listen: '127.0.0.1:-1', routes: ['%1$s'] }
-                    gateway { name: east, listen: '127.0.0.1:-1', gateways: [{name: west, url: '%1$s'}] }
-                    leafnodes { remotes: [{url: '%1$s', account: A}] }
-                    accounts { A {}, SYS {} }
-                    system_account: SYS
-                    """.formatted("nats://127.0.0.1:" + silent.getLocalPort());
-            try (MonitoredBroker lonely = MonitoredBroker.start(options -> configured(options, conf))) {
-                List<String> expected =
-                        List.of("problem server_missing", "problem gateway_missing", "warning hub_missing");
-                Await.until(
-                        "" + expected, () -> kindsOf(lonely.json("/findingsz")).equals(expected));
-            }
         }
     }
 

@@ -70,6 +70,16 @@ class MissingServersTest {
     }
 
     @Test
+    void shouldForgetADiscoveredServerAtAReload() {
+        start("other", seed).close();
+        awaitMissing(seed, "other");
+
+        seed.broker().reload(seed.broker().options());
+
+        awaitMissing(seed);
+    }
+
+    @Test
     void shouldKeepMissingAConfiguredServer() {
         String address = Objects.requireNonNull(seed.broker().clusterUri()).getAuthority();
         try (MonitoredBroker other = start("other", seed)) {

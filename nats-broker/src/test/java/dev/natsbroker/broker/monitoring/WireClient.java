@@ -17,7 +17,7 @@ public final class WireClient implements AutoCloseable {
     }
 
     /** @param fields further fields of CONNECT, each with a comma before it */
-    static WireClient connect(int port, String fields) {
+    public static WireClient connect(int port, String fields) {
         try {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout(Await.LIMIT_MILLIS);

@@ -69,7 +69,13 @@ public final class TestAuthority implements AutoCloseable {
     private volatile CountDownLatch silence = new CountDownLatch(0);
 
     public TestAuthority() {
-        certificate = issue(NAME, keys, extension(BASIC_CONSTRAINTS, sequence(new Der(Der.BOOLEAN, new byte[] {-1}))));
+        this(END);
+    }
+
+    /** One whose own certificate expires at a time like {@code 20300101000000Z}. */
+    public TestAuthority(String end) {
+        certificate = issue(
+                NAME, keys, START, end, extension(BASIC_CONSTRAINTS, sequence(new Der(Der.BOOLEAN, new byte[] {-1}))));
         try {
             responder = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             responder.createContext("/", this::respond);
@@ -163,6 +169,17 @@ public final class TestAuthority implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Writes a new certificate of a server to {@code server.pem}, followed by that of this authority, and its key to {@code key.pem}. */
+    public void writeServer(Path folder, String start, String end) throws IOException {
+        KeyPair own = newKeys();
+        Files.writeString(folder.resolve("server.pem"), pem(issue(LOCALHOST, own, start, end)) + pem(certificate));
+        Files.writeString(
+                folder.resolve("key.pem"),
+                "-----BEGIN PRIVATE KEY-----\n"
+                        + Base64.getEncoder().encodeToString(own.getPrivate().getEncoded())
+                        + "\n-----END PRIVATE KEY-----\n");
     }
 
     /** A client without a certificate, which trusts the servers of this authority. */

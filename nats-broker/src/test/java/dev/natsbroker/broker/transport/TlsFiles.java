@@ -108,7 +108,7 @@ public final class TlsFiles {
     }
 
     /** Keys as code would provide them, e.g. from a key store. */
-    static KeyManagerFactory keys(String name) throws GeneralSecurityException, IOException {
+    public static KeyManagerFactory keys(String name) throws GeneralSecurityException, IOException {
         TlsKeyPair pair = TlsKeyPair.load(pair(name));
         char[] password = new char[0];
         KeyStore store = KeyStore.getInstance("PKCS12");
@@ -120,7 +120,7 @@ public final class TlsFiles {
     }
 
     /** Trust in the test authority as code would provide it. */
-    static TrustManagerFactory trust() throws GeneralSecurityException, IOException {
+    public static TrustManagerFactory trust() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setCertificateEntry("ca", certificate("ca"));

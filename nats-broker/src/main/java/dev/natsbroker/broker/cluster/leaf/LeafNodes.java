@@ -14,14 +14,17 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +134,19 @@ public final class LeafNodes implements AutoCloseable {
         this.compression = leafs.compression();
         this.maxPayload = options.limits().maxPayloadBytes();
         this.remotes = new LeafRemotes(options, this);
+    }
+
+    /**
+     * Checks the remotes, as a start does.
+     *
+     * @throws IllegalArgumentException if one cannot be used
+     */
+    public static void checkRemotes(BrokerOptions options, BrokerClock clock) {
+        for (LeafRemoteOptions remote : options.leafNodes().remotes()) {
+            LeafRemotes.requireAccount(remote, options);
+            Path file = remote.credentials();
+            LeafRemotes.setupOf(remote, file == null ? null : LeafRemotes.read(file), clock);
+        }
     }
 
     private static @Nullable TlsSetup tlsOfPort(BrokerOptions options, PeerHost host) {

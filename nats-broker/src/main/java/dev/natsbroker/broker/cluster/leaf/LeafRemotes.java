@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.transport.TlsDialer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,17 +52,17 @@ final class LeafRemotes {
         if (present == null || !options.authorization().operator().isEnabled()) {
             requireAccount(remote, options);
         }
-        TlsOptions tls = Objects.requireNonNullElseGet(remote.tls(), TlsOptions::defaults);
-        CredentialsFile credentials = credentials(remote.credentials(), present);
-        String seed = credentials == null ? remote.seed() : credentials.seed();
-        return new RemoteSetup(
-                remote,
-                credentials,
-                seed == null ? null : NKey.ofSeed(seed),
-                new TlsDialer(tls, nodes.host().clock()));
+        return setupOf(
+                remote, credentials(remote.credentials(), present), nodes.host().clock());
     }
 
-    private static void requireAccount(LeafRemoteOptions remote, BrokerOptions options) {
+    static RemoteSetup setupOf(LeafRemoteOptions remote, @Nullable CredentialsFile credentials, BrokerClock clock) {
+        TlsOptions tls = Objects.requireNonNullElseGet(remote.tls(), TlsOptions::defaults);
+        String seed = credentials == null ? remote.seed() : credentials.seed();
+        return new RemoteSetup(remote, credentials, seed == null ? null : NKey.ofSeed(seed), new TlsDialer(tls, clock));
+    }
+
+    static void requireAccount(LeafRemoteOptions remote, BrokerOptions options) {
         String name = RemoteSetup.accountOf(remote);
         boolean exists = options.accounts().containsKey(name)
                 || name.equals(Account.DEFAULT_NAME)
@@ -78,14 +79,22 @@ final class LeafRemotes {
             return null;
         }
         try {
+            return read(file);
+        } catch (IllegalArgumentException e) {
+            if (present == null) {
+                throw e;
+            }
+            nodes.host().log().warn(e.getMessage() + "; the remote keeps those that it has");
+            return present.credentials();
+        }
+    }
+
+    static CredentialsFile read(Path file) {
+        try {
             return CredentialsFile.parse(CredentialsFile.textOf(file));
         } catch (IOException | IllegalArgumentException e) {
-            String problem = "leafnodes credentials " + file + " cannot be used: " + e.getMessage();
-            if (present == null) {
-                throw new IllegalArgumentException(problem, e);
-            }
-            nodes.host().log().warn(problem + "; the remote keeps those that it has");
-            return present.credentials();
+            throw new IllegalArgumentException(
+                    "leafnodes credentials " + file + " cannot be used: " + e.getMessage(), e);
         }
     }
 

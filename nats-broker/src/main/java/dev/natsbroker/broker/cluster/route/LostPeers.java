@@ -40,6 +40,11 @@ final class LostPeers {
         });
     }
 
+    void forgetAll() {
+        byId.values().forEach(lost -> timers.cancel(lost.expiry()));
+        byId.clear();
+    }
+
     private static String addressOf(ClusterPeer peer, Route route) {
         return Gossip.requestBack(route, peer.info(), null).address();
     }

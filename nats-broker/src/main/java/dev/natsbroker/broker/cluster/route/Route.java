@@ -183,6 +183,7 @@ final class Route extends PeerSession {
         }
         if (slot.equals(RouteSlot.FIRST)) {
             routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));
+            sendDigests();
         }
         connection.established();
         // INFO goes first, and before decoding resumes: a request could otherwise overtake the interest in its reply.
@@ -347,6 +348,17 @@ final class Route extends PeerSession {
     }
 
     // ---- queries; any thread ----
+
+    /** Sends the digests of this server's configuration, if the other one can compare them. */
+    void sendDigests() {
+        connection.loop().run(() -> {
+            PeerHandshake other = peer;
+            PeerHandshake info = other == null ? null : routes.configurations().infoFor(other, routes.introduction());
+            if (info != null && isRegistered) {
+                sendInfo(info);
+            }
+        });
+    }
 
     /** Sends {@code info}, of this server or of a third one. */
     void sendInfo(PeerHandshake info) {

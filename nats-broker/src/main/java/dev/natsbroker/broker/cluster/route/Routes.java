@@ -77,6 +77,7 @@ public final class Routes implements AutoCloseable {
     private volatile ClusterName name;
     private final ClusterId id;
     private final AtomicReference<PeerHandshake> info;
+    private final PeerConfigurations configurations;
     private volatile GatewayReplies.Listener gatewayReplies = GatewayReplies.Listener.NONE;
     private boolean isStopped;
 
@@ -102,6 +103,7 @@ public final class Routes implements AutoCloseable {
                 host.clock().now(),
                 host.randomName(ID_LENGTH),
                 !cluster.routes().isEmpty());
+        this.configurations = new PeerConfigurations(host.clock());
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
         this.peers = new ClusterPeers(events);
@@ -301,6 +303,7 @@ public final class Routes implements AutoCloseable {
         boolean isWanted = reason != CloseReason.ROUTE_REMOVED;
         if (peer != null && wasInUse && !peer.isConnected()) {
             peers.remove(peer);
+            configurations.left(peer.id());
             agreeOnId(peer.info());
             if (isWanted && !isStopped && !peer.isLeaving()) {
                 lostPeers.lost(peer, route);
@@ -348,6 +351,7 @@ public final class Routes implements AutoCloseable {
             openNext(pins.informed(route, sender, said, settings), sender, dialer -> dialer.start(0));
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
+            configurations.heard(said);
             agreeOnId(said);
             if (!said.cluster().isEmpty()) {
                 takeOver(ClusterName.of(said));
@@ -459,6 +463,29 @@ public final class Routes implements AutoCloseable {
                 .flatMap(peer -> List.copyOf(peer.routes()).stream())
                 .toList()
                 .forEach(route -> route.connection().requestClose(CloseReason.ROUTE_REMOVED));
+    }
+
+    /** Gives the other servers the {@linkplain SharedConfiguration digests} of this one, if they have changed. Any thread. */
+    public void share(Map<String, String> digests) {
+        owner.run(() -> {
+            if (configurations.use(digests)) {
+                peers.all().forEach(peer -> peer.routes().stream().findFirst().ifPresent(Route::sendDigests));
+            }
+        });
+    }
+
+    PeerConfigurations configurations() {
+        return configurations;
+    }
+
+    /** In what the configuration of this server differs from those of the others. Any thread. */
+    public List<PeerConfigurations.Difference> configurationDifferences() {
+        return configurations.differences();
+    }
+
+    /** From now on, misses only those of the lost servers that are configured. Any thread. */
+    public void forgetLostServers() {
+        owner.run(lostPeers::forgetAll);
     }
 
     /** Changes this server's INFO, and sends it to all others. Any thread. */

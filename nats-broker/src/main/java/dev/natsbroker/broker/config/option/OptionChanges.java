@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects what a reload applies and what it rejects, each text once. Not thread-safe. */
 public final class OptionChanges {
+    private static final String REFUSAL = "config reload not supported for ";
 
     private final Set<String> reloaded = new LinkedHashSet<>();
     private final Set<String> refused = new LinkedHashSet<>();
@@ -37,7 +38,13 @@ public final class OptionChanges {
     }
 
     public void reject(String what) {
-        refused.add("config reload not supported for " + what);
+        refused.add(REFUSAL + what);
+    }
+
+    /** What one of the {@link #refused} messages is about. */
+    public static String optionOf(String refusal) {
+        int colon = refusal.indexOf(':');
+        return refusal.substring(REFUSAL.length(), colon < 0 ? refusal.length() : colon);
     }
 
     public List<String> reloaded() {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,15 @@ import org.jspecify.annotations.Nullable;
  * @param streams the configurations of the streams, by account
  * @param usage what the accounts use, by account
  * @param placements the streams of a cluster, with their servers
- * @param offline the members of the cluster that send no heartbeats, with the time since the last; zero if there was none
+ * @param offline the servers of the cluster that send no heartbeats, with the time since the last; zero if there was none
+ * @param removed the servers that an operator has removed from the cluster
  */
 record AssetInventory(
         Map<String, List<StreamConfig>> streams,
         Map<String, List<Usage>> usage,
         List<StreamRecord> placements,
-        Map<String, Duration> offline) {
+        Map<String, Duration> offline,
+        Set<String> removed) {
 
     /** Called on the control lane, so it only copies. */
     static AssetInventory of(JetStreamView view, List<JetStreamAccount> accounts) {
@@ -49,7 +52,7 @@ record AssetInventory(
                     account.name(),
                     List.of(new Usage(account.name(), 1, stored.used(true), stored.used(false), consumers)));
         }
-        return new AssetInventory(streams, usage, List.of(), Map.of());
+        return new AssetInventory(streams, usage, List.of(), Map.of(), Set.of());
     }
 
     private static AssetInventory ofCluster(MetaContext meta) {
@@ -61,10 +64,11 @@ record AssetInventory(
                                 StreamRecord::account, Collectors.mapping(StreamRecord::config, Collectors.toList()))),
                 peers.usage().stream().collect(Collectors.groupingBy(Usage::account)),
                 all,
-                meta.catalog().serverNames(false).stream()
+                meta.catalog().servers().keySet().stream()
                         .filter(server -> !peers.isOnline(server))
                         .collect(Collectors.toMap(
-                                server -> server, server -> Duration.ofNanos(peers.silentNanos(server)))));
+                                server -> server, server -> Duration.ofNanos(peers.silentNanos(server)))),
+                meta.catalog().serverNames(true));
     }
 
     List<StreamConfig> streamsOf(String account) {

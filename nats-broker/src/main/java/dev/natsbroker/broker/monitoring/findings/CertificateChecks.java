@@ -1,47 +1,127 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
-import dev.natsbroker.broker.monitoring.TlsPort;
-import java.time.Duration;
+import dev.natsbroker.broker.monitoring.LoadedCredentials;
+import dev.natsbroker.broker.runtime.FileKinds;
+import dev.natsbroker.broker.transport.Certificates;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import javax.security.auth.x500.X500Principal;
 
-/** Checks when the certificates of the ports expire. Thread-safe. */
-record CertificateChecks(CertificateExpiry expiries) {
-    private static final Duration WARNING = Duration.ofDays(30);
-    private static final Duration PROBLEM = Duration.ofDays(7);
+/** Checks the certificates that the ports and links use: when they expire, and whether their files have others. */
+record CertificateChecks(Inspection inspection) {
+    /** A file with more CAs is a public bundle, in which some always expire. */
+    private static final int OWN_AUTHORITIES_MAX = 20;
 
-    void run(Inspection inspection) {
-        for (TlsPort port : TlsPort.values()) {
-            if (port.tlsIn(inspection.view().options()) != null) {
-                check(inspection, port, expiries.of(port));
+    void run() {
+        inspection.view().credentials().tls().forEach((use, tls) -> {
+            tls.certificates().chains().forEach(chain -> chain.forEach(each -> presented(use, each)));
+            authorities(use, tls.certificates());
+            if (tls.options().keyMaterial() == null) {
+                files(use, tls);
             }
+        });
+    }
+
+    private void presented(String use, X509Certificate certificate) {
+        Lifetime lifetime = Lifetime.of(certificate);
+        Instant now = inspection.now().date();
+        FindingSeverity severity = lifetime.severityAt(now);
+        Affected about = about(use, "certificate", certificate);
+        if (now.isBefore(lifetime.start())) {
+            inspection.add(
+                    about.problem(FindingKind.CERTIFICATE_EXPIRY, "is not valid yet")
+                            .because("Peers reject " + nameOf(certificate) + " until " + lifetime.start() + '.')
+                            .remedy(
+                                    "Check the clock of the server. If it is right, replace the certificate, and reload the configuration."));
+        } else if (severity != null) {
+            inspection.add(about.finding(severity, FindingKind.CERTIFICATE_EXPIRY, lifetime.phraseAt(now))
+                    .because("Its chain has " + nameOf(certificate) + ", which peers reject after " + lifetime.end()
+                            + '.')
+                    .remedy("Replace the certificate, and reload the configuration.")
+                    .since(lifetime.announced()));
         }
     }
 
-    private static void check(Inspection inspection, TlsPort port, @Nullable Instant end) {
-        String name = port.label() + " certificate of " + inspection.view().serverName();
-        if (end == null) {
-            inspection.add(inspection
-                    .server()
-                    .unchecked("the " + name)
-                    .because("The server knows the expiry only of a cert_file.")
-                    .remedy("Check it where it is issued."));
+    /** A CA is surely needed if it is the only one, or has issued the server's own certificate. Any other may be left from a rotation. */
+    private void authorities(String use, Certificates certificates) {
+        Map<X500Principal, X509Certificate> latest = certificates.authorities().stream()
+                .collect(Collectors.toMap(
+                        X509Certificate::getSubjectX500Principal,
+                        authority -> authority,
+                        BinaryOperator.maxBy(Comparator.comparing(X509Certificate::getNotAfter))));
+        Set<X500Principal> issuers = certificates.chains().stream()
+                .flatMap(List::stream)
+                .map(X509Certificate::getIssuerX500Principal)
+                .collect(Collectors.toSet());
+        latest.forEach((name, authority) -> {
+            boolean isNeeded = latest.size() == 1 || issuers.contains(name);
+            if (isNeeded || latest.size() <= OWN_AUTHORITIES_MAX) {
+                authority(use, authority, isNeeded);
+            }
+        });
+    }
+
+    private void authority(String use, X509Certificate authority, boolean isNeeded) {
+        Lifetime lifetime = Lifetime.of(authority);
+        Instant now = inspection.now().date();
+        FindingSeverity severity = lifetime.severityAt(now);
+        if (severity != null) {
+            inspection.add(about(use, "CA", authority)
+                    .finding(
+                            isNeeded ? severity : FindingSeverity.WARNING,
+                            FindingKind.CERTIFICATE_EXPIRY,
+                            lifetime.phraseAt(now))
+                    .because(
+                            "The server trusts " + nameOf(authority) + ", which is valid until " + lifetime.end() + '.')
+                    .remedy("Replace it in ca_file, or remove it if nobody uses it, and reload the configuration.")
+                    .since(lifetime.announced()));
+        }
+    }
+
+    private void files(String use, LoadedCredentials.Tls tls) {
+        List<Path> files = Certificates.filesOf(tls.options());
+        if (files.stream().anyMatch(FileKinds::isPipe)) {
             return;
         }
-        Duration left = Duration.between(inspection.now().date(), end);
-        if (left.compareTo(WARNING) < 0) {
-            inspection.add(inspection
-                    .server()
-                    .part(port.label())
-                    .called("The " + name)
-                    .finding(
-                            left.compareTo(PROBLEM) < 0 ? FindingSeverity.PROBLEM : FindingSeverity.WARNING,
-                            FindingKind.CERTIFICATE_EXPIRY,
-                            left.isNegative() ? "has expired" : "expires in " + Phrases.time(left))
-                    .because("Peers reject it after " + end + '.')
-                    .remedy("Replace the certificate, and reload the configuration.")
-                    .since(end.minus(WARNING)));
+        String problem = Certificates.problemOf(tls.options());
+        boolean differs = problem != null || !Certificates.of(tls.options()).equals(tls.certificates());
+        if (!differs || !ChangedFiles.areOverdue(inspection, files)) {
+            return;
         }
+        Affected about = inspection.server().part(use);
+        inspection.add(
+                problem == null
+                        ? about.warning(
+                                        FindingKind.CERTIFICATE_NOT_LOADED,
+                                        "has not loaded its new " + use + " certificates")
+                                .because("They have changed on the disk, and it still uses the old ones.")
+                                .remedy("Reload the configuration.")
+                        : about.problem(FindingKind.CERTIFICATE_NOT_LOADED, "cannot load its " + use + " certificates")
+                                .because("It still uses the old ones, but the next start or reload will fail: "
+                                        + problem + '.')
+                                .remedy("Correct the files, and reload the configuration."));
+    }
+
+    /** A CA that is also in the chain is one finding. */
+    private Affected about(String use, String what, X509Certificate certificate) {
+        return inspection
+                .server()
+                .part(use
+                        + '/'
+                        + nameOf(certificate)
+                        + '/'
+                        + certificate.getSerialNumber().toString(16))
+                .called("The " + use + ' ' + what + " of " + inspection.view().serverName());
+    }
+
+    private static String nameOf(X509Certificate certificate) {
+        return '"' + certificate.getSubjectX500Principal().getName() + '"';
     }
 }

@@ -2,26 +2,31 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks the meta group, and the servers of replicated streams. The catalog also names the streams that no running server has. */
+/** Checks the servers of a JetStream cluster, its meta group, and the replicas on this server. */
 record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInventory inventory) {
     private static final Duration STALLED_MOVE = Duration.ofMinutes(1);
     private static final Set<String> MOVES = Set.of("step-down", "move", "move in place");
 
     void run() {
         cluster.outdatedServers().forEach(this::outdated);
+        if (inventory.removed().contains(self())) {
+            inspection.addImpairment(removal(self()));
+            return; // its catalog is outdated once it has lost its vote
+        }
         meta();
         inventory.offline().keySet().stream()
-                .filter(server -> !isOutdated(server))
+                .filter(server -> !isOutdated(server) && !inventory.removed().contains(server))
                 .forEach(this::offline);
-        inventory.placements().forEach(this::placement);
+        inventory.removed().stream()
+                .filter(server -> !inventory.offline().containsKey(server))
+                .forEach(server -> inspection.add(removal(server)));
+        inventory.placements().forEach(stream -> new PlacementChecks(inspection, inventory, stream).run());
         cluster.catchingUp().forEach(this::catchingUp);
         Set<StreamKey> behind = cluster.catchingUp().stream()
                 .map(replica -> new StreamKey(replica.account(), replica.stream()))
@@ -69,7 +74,7 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
                     .server()
                     .problem(FindingKind.META_NOT_CURRENT, "is not current with its cluster")
                     .because(problem + '.')
-                    .remedy("Wait for it to catch up. If it does not, read its log."));
+                    .remedy("Wait for it to catch up. If it does not, read its log, and restart it."));
         }
     }
 
@@ -77,33 +82,17 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         inspection.add(Affected.server(server)
                 .problem(FindingKind.SERVER_MISSING, "is down")
                 .because("It is a member of the JetStream cluster, and sends no heartbeats.")
-                .remedy(
-                        "Start it, or repair the network. If it is gone for good, use `nats server cluster peer-remove`.")
+                .remedy("Start it, or repair the network. If it is gone for good, start a new server in its place, run"
+                        + " `nats server cluster peer-remove " + server + "`, take it out of the routes, and reload.")
                 .since(inspection.ago(inventory.silenceOf(server))));
     }
 
-    private void placement(StreamRecord record) {
-        List<String> servers = record.assignment().servers();
-        List<String> down =
-                servers.stream().filter(inventory.offline()::containsKey).toList();
-        Affected stream = Affected.stream(record.account(), record.config().name());
-        if (2 * down.size() >= servers.size()) {
-            inspection.add(withoutLeader(stream, "Of its servers, these are down: " + String.join(", ", down) + '.'));
-            return;
-        }
-        for (String server : down) {
-            inspection.add(stream.part(server)
-                    .warning(FindingKind.REPLICA_OFFLINE, "lacks its replica on " + server)
-                    .because("That server is down, so the stream tolerates one failure less.")
-                    .remedy("Start that server, or move the replica.")
-                    .since(inspection.ago(inventory.silenceOf(server))));
-        }
-    }
-
-    private static Finding withoutLeader(Affected stream, String cause) {
-        return stream.problem(FindingKind.STREAM_NO_LEADER, "has no leader")
-                .because(cause + " It accepts and delivers nothing.")
-                .remedy("Start a majority of its servers, and check the network between them.");
+    private static Finding removal(String server) {
+        return Affected.server(server)
+                .warning(FindingKind.SERVER_REMOVED, "runs, but was removed from the JetStream cluster")
+                .because("It gets no streams, and fails its health check.")
+                .remedy(
+                        "When its streams have moved to other servers, stop it in lame duck mode. To have it join again, restart it.");
     }
 
     private void catchingUp(ClusterFigures.CatchUp replica) {
@@ -115,7 +104,7 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         Affected stream = Affected.stream(key.account(), key.name());
         inspection.add(
                 problem.equals(ClusterFigures.NO_GROUP_LEADER)
-                        ? withoutLeader(stream, "Its servers have not elected one.")
+                        ? PlacementChecks.withoutLeader(stream, "Its servers have not elected one.")
                         : stream.on(self())
                                 .problem(FindingKind.STREAM_FAILED, "is unhealthy on " + self())
                                 .because(shown(problem))
@@ -128,7 +117,8 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
             inspection.add(Affected.stream(operation.account(), operation.stream())
                     .warning(FindingKind.MOVE_STALLED, "does not finish its " + operation.kind())
                     .because(shown("it waits for " + operation.waitsFor() + ", after: " + operation.lastError()))
-                    .remedy("Check the servers that it moves between, or cancel the move.")
+                    .remedy("Check the servers that it moves between, or "
+                            + PlacementChecks.cancelling(operation.stream()))
                     .since(inspection.ago(age)));
         }
     }

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import java.util.List;
@@ -9,11 +8,9 @@ import java.util.List;
 /** Judges the health of one server, and of the streams and consumers that it leads. Thread-safe; waits up to two seconds for the lanes. */
 public final class Findings {
     private final BrokerView view;
-    private final CertificateChecks certificates;
 
     public Findings(BrokerView view) {
         this.view = view;
-        this.certificates = new CertificateChecks(new CertificateExpiry(view));
     }
 
     /** The findings of the system and of all accounts, most urgent first, without the silenced ones. */
@@ -34,8 +31,10 @@ public final class Findings {
         if (jetStream != null) {
             inspection.run("JetStream", new JetStreamChecks(inspection, jetStream)::run);
         }
+        inspection.run("JWTs", new JwtChecks(inspection)::run);
         if (inspection.isOfSystem()) {
-            inspection.run("certificates", () -> certificates.run(inspection));
+            inspection.run("the configuration", new ConfigurationChecks(inspection)::run);
+            inspection.run("certificates", new CertificateChecks(inspection)::run);
             ServersView servers = view.servers();
             if (servers != null) {
                 inspection.run("links to other servers", new LinkChecks(inspection, servers)::run);

@@ -22,10 +22,12 @@ record LinkChecks(Inspection inspection, ServersView servers) {
 
     private void routes() {
         for (String name : servers.missingServers()) {
-            inspection.add(Affected.server(name)
-                    .problem(FindingKind.SERVER_MISSING, "is unreachable")
-                    .because("Server " + inspection.view().serverName() + " has no route to it.")
-                    .remedy("Start it and check the network, or remove it from the routes."));
+            inspection.add(
+                    Affected.server(name)
+                            .problem(FindingKind.SERVER_MISSING, "is unreachable")
+                            .because("Server " + inspection.view().serverName() + " has no route to it.")
+                            .remedy(
+                                    "Start it, and check the network. If it is gone for good, take it out of the routes, and reload."));
         }
     }
 

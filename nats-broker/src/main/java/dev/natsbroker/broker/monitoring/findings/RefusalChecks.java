@@ -70,6 +70,7 @@ record RefusalChecks(Inspection inspection) {
                     STALE_CONNECTION,
                     CLIENT_REPLACED,
                     CONSOLE_DENIED,
+                    RELOAD_REJECTED,
                     NO_RESPONDERS,
                     TRACE_DROPPED,
                     NOT_LOADED,

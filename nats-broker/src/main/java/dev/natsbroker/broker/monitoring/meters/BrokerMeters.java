@@ -3,7 +3,6 @@ package dev.natsbroker.broker.monitoring.meters;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.LoopQueues;
 import dev.natsbroker.broker.monitoring.PartView;
@@ -100,13 +99,12 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         }
     }
 
-    /** A port without a certificate file has the value NaN, since a reload may add one. */
+    /** A port without a certificate has the value NaN, since a reload may add one. */
     private void bindCertificates(MeterGroup meters) {
-        CertificateExpiry expiries = new CertificateExpiry(view);
         for (TlsPort port : TlsPort.values()) {
             MeterGroup ofPort = meters.tagged("port", port.label());
             ofPort.gauge("certificate.expiry.seconds", "Time until the certificate of a port expires", () -> {
-                Instant end = expiries.of(port);
+                Instant end = view.credentials().earliestExpiryOf(port);
                 return end == null
                         ? Double.NaN
                         : Duration.between(view.now(), end).toSeconds();

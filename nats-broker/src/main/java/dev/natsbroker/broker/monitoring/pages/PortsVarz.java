@@ -11,7 +11,6 @@ import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.TlsPort;
@@ -23,7 +22,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The ports beside that of the clients, as {@link Varz} shows them. One that the server lacks is an empty object. */
-record PortsVarz(BrokerView view, CertificateExpiry certificates) {
+record PortsVarz(BrokerView view) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -49,7 +48,7 @@ record PortsVarz(BrokerView view, CertificateExpiry certificates) {
                 .withNonEmpty("pool_size", options.poolSize())
                 .withNonEmpty("write_deadline", deadline == null ? 0 : deadline.toNanos())
                 .withNonEmpty("write_timeout", text(options.writeTimeout()))
-                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.CLUSTER));
+                .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.CLUSTER));
     }
 
     JsonObject gateway() {
@@ -78,7 +77,7 @@ record PortsVarz(BrokerView view, CertificateExpiry certificates) {
                 .withNonEmpty("advertise", options.advertise())
                 .withNonEmpty("gateways", remotes)
                 .withNonEmpty("reject_unknown", options.rejectsUnknown())
-                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.GATEWAY));
+                .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.GATEWAY));
     }
 
     JsonObject leaf() {
@@ -102,7 +101,7 @@ record PortsVarz(BrokerView view, CertificateExpiry certificates) {
                 .withNonEmpty("tls_verify", tls != null && tls.verify())
                 .withNonEmpty("remotes", remotes)
                 .withNonEmpty("tls_ocsp_peer_verify", tls != null && tls.ocspPeer() != null)
-                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.LEAFNODE));
+                .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.LEAFNODE));
     }
 
     private static JsonObject remote(LeafRemoteOptions remote) {
@@ -140,7 +139,7 @@ record PortsVarz(BrokerView view, CertificateExpiry certificates) {
                 .withNonEmpty("allowed_origins", options.allowedOrigins())
                 .withNonEmpty("compression", options.compression())
                 .withNonEmpty("tls_ocsp_peer_verify", tls != null && tls.ocspPeer() != null)
-                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.WEBSOCKET));
+                .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.WEBSOCKET));
     }
 
     private static List<String> addresses(List<ServerUrl> urls) {

@@ -11,7 +11,6 @@ import dev.natsbroker.broker.config.TimingOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.LostConnections;
 import dev.natsbroker.broker.monitoring.Page;
@@ -41,13 +40,11 @@ final class Varz {
     private final BrokerView view;
     private final Map<String, Long> requests;
     private final ProcessStats process = ProcessStats.ofThisProcess();
-    private final CertificateExpiry certificates;
 
     /** @param requests the live numbers of requests over HTTP, by path */
     Varz(BrokerView view, Map<String, Long> requests) {
         this.view = view;
         this.requests = requests;
-        this.certificates = new CertificateExpiry(view);
     }
 
     Page read(Query query) {
@@ -72,8 +69,8 @@ final class Varz {
                 .with("stale_connection_stats", stale)
                 .with("disk_io_wait_stats", new DiskWaits(0, 0, 0, 0))
                 .withNonEmpty("proxies", proxies.isEmpty() ? null : Map.of("trusted", proxies))
-                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.CLIENT))
-                .withNonEmpty("console_tls_cert_not_after", certificates.of(TlsPort.CONSOLE))
+                .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.CLIENT))
+                .withNonEmpty("console_tls_cert_not_after", view.credentials().expiryOf(TlsPort.CONSOLE))
                 .with("product", view.productVersion())); // not in nats-server
     }
 
@@ -116,7 +113,7 @@ final class Varz {
 
     /** What the server lacks is an empty object. */
     private JsonObject features(BrokerOptions options) {
-        PortsVarz ports = new PortsVarz(view, certificates);
+        PortsVarz ports = new PortsVarz(view);
         PartView mqtt = view.parts().get("mqtt");
         JetStreamView jetStream = view.jetStream();
         TimingOptions timing = options.timing();

@@ -5,7 +5,6 @@ import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.TlsPort;
 import dev.natsbroker.broker.mqtt.MqttServer;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
@@ -30,12 +29,10 @@ final class MqttPort implements Part.Running {
     private final MqttServer mqtt;
     private final ClientListener listener;
     private final List<Figure> figures = new ArrayList<>();
-    private final CertificateExpiry certificates;
 
     MqttPort(Part.Setup setup) {
         MqttCounters counters = new MqttCounters();
         view = setup.server().view();
-        certificates = new CertificateExpiry(view);
         mqtt = new MqttServer(view.clients(), view.loops(), view::options, view.serverId(), counters);
         listener = bind(setup.server(), mqtt, setup.tls());
         if (setup.webSocket() != null) {
@@ -94,7 +91,7 @@ final class MqttPort implements Part.Running {
                 .with("ack_wait", options.ackWait().toNanos())
                 .with("max_ack_pending", options.maxAckPending())
                 .withNonEmpty("tls_ocsp_peer_verify", tls.ocspPeer() != null)
-                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.MQTT));
+                .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.MQTT));
     }
 
     private static double seconds(@Nullable Duration duration) {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server.admin;
 
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.SharedPages;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
 
@@ -10,6 +11,11 @@ public record MonitoringPort(MonitoringServer http) implements Service {
 
     public static MonitoringPort open(ServerContext server, SharedPages pages) {
         return new MonitoringPort(MonitoringServer.start(server.view(), server.log(), pages));
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return http.prepareReload(next.options());
     }
 
     @Override

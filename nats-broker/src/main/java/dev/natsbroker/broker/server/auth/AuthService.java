@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.server.auth;
 
 import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.auth.JwtValidity;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jwt.AccountResolver;
+import dev.natsbroker.broker.jwt.ExpiringJwts;
 import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -11,6 +13,7 @@ import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.system.Administration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,6 +57,16 @@ public final class AuthService implements Service {
         return operatorMode().map(mode -> mode.tokenOf(account)).orElse("");
     }
 
+    /** The JWTs of operator mode and of the leaf node remotes that expire. */
+    public List<JwtValidity> expiringJwts() {
+        List<JwtValidity> all =
+                new ArrayList<>(operatorMode().map(ExpiringJwts::of).orElse(List.of()));
+        inForce.credentials()
+                .remotes()
+                .forEach((file, credentials) -> all.addAll(ExpiringJwts.ofRemote(file, credentials)));
+        return all;
+    }
+
     /** Has the resolver look up an account that this server does not know. */
     public void lookUp(String account) {
         Optional.ofNullable(logins.resolver()).ifPresent(resolver -> resolver.find(account));
@@ -84,7 +97,7 @@ public final class AuthService implements Service {
 
     @Override
     public Runnable prepareReload(ServerConfiguration next) {
-        Runnable resolverChange = logins.prepareResolver(inForce.options(), next.options(), clock);
+        Runnable resolverChange = logins.prepareResolver(inForce, next, clock);
         return () -> {
             resolverChange.run();
             inForce = next;

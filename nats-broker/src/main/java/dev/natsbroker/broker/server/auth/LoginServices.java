@@ -15,10 +15,12 @@ import dev.natsbroker.broker.jwt.CalloutServer;
 import dev.natsbroker.broker.jwt.ResolvedAccounts;
 import dev.natsbroker.broker.jwt.StoredAccounts;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
+import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.transport.TlsDialer;
 import java.net.URI;
@@ -106,20 +108,24 @@ public record LoginServices(
     }
 
     /**
-     * Returns the action that applies another URL of the resolver, or other TLS settings for it.
+     * Returns the action that applies another URL of the resolver, or other TLS settings or certificates for it.
      *
      * @throws IllegalArgumentException if the web server does not respond
      */
-    Runnable prepareResolver(BrokerOptions running, BrokerOptions next, BrokerClock clock) {
-        OperatorOptions before = running.authorization().operator();
-        OperatorOptions after = next.authorization().operator();
+    Runnable prepareResolver(ServerConfiguration running, ServerConfiguration next, BrokerClock clock) {
+        OperatorOptions before = running.options().authorization().operator();
+        OperatorOptions after = next.options().authorization().operator();
         URI url = after.accountUrl();
         if (resolver == null
                 || url == null
-                || url.equals(before.accountUrl()) && Objects.equals(before.resolverTls(), after.resolverTls())) {
+                || url.equals(before.accountUrl()) && Objects.equals(resolverTls(running), resolverTls(next))) {
             return () -> {};
         }
-        return resolver.prepareUrl(url, resolverClient(after, clock), timeout(next));
+        return resolver.prepareUrl(url, resolverClient(after, clock), timeout(next.options()));
+    }
+
+    private static LoadedCredentials.@Nullable Tls resolverTls(ServerConfiguration configuration) {
+        return configuration.credentials().tls().get(LoadedCredentials.RESOLVER);
     }
 
     /** Lets auth callouts and resolvers send their requests. */

@@ -14,13 +14,16 @@ import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Eligibility;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafNodes;
 import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
+import dev.natsbroker.broker.cluster.route.PeerConfigurations;
 import dev.natsbroker.broker.cluster.route.RouteEvents;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import dev.natsbroker.broker.cluster.route.Routes;
+import dev.natsbroker.broker.cluster.route.SharedConfiguration;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.message.LinkSink;
@@ -28,7 +31,9 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.TlsPort;
 import dev.natsbroker.broker.routing.MatchCache;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.clients.ClientService;
 import dev.natsbroker.broker.server.clients.ConnectUrls;
@@ -38,6 +43,7 @@ import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -94,6 +100,21 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         if (gateways != null && routes != null) {
             routes.gatewayReplies(gateways.replies());
         }
+    }
+
+    /**
+     * Loads the certificates and credentials of the connections to other servers, as a start does.
+     *
+     * @throws IllegalArgumentException if one cannot be used
+     */
+    public static void check(BrokerOptions options, BrokerClock clock, ServerLog log) {
+        for (TlsPort port : List.of(TlsPort.CLUSTER, TlsPort.GATEWAY, TlsPort.LEAFNODE)) {
+            TlsOptions tls = port.tlsIn(options);
+            if (tls != null) {
+                TlsSetup.withoutInfo(tls, clock, log);
+            }
+        }
+        LeafNodes.checkRemotes(options, clock);
     }
 
     /** Reports the leaf nodes that connect and disconnect. */
@@ -164,6 +185,8 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         BrokerOptions options = broker.options();
         if (routes != null) {
             advertise(routes);
+            routes.inform(info -> info.with(PeerConfigurations.RELEASE_FIELD, broker.productVersion()));
+            routes.share(SharedConfiguration.digestsOf(options));
             if (!options.leafNodes().noAdvertise()) { // nats-server accepts exactly one
                 routes.inform(info -> info.with(
                         "leafnode_urls", ownLeafNodeUrls().stream().limit(1).toList()));
@@ -227,6 +250,10 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     /** Called after a reload of the configuration, but not after an update of an account. */
     public void reloaded() {
         leafNodes.forgetLearnedLimits();
+        if (routes != null) {
+            routes.share(SharedConfiguration.digestsOf(broker.options()));
+            routes.forgetLostServers(); // an operator has no other way to say that a server is gone
+        }
     }
 
     /** A server with an empty store follows its neighbors: its disk may have been replaced. */
@@ -424,6 +451,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     @Override
     public List<String> missingServers() {
         return routes == null ? List.of() : routes.missingServers();
+    }
+
+    @Override
+    public List<PeerConfigurations.Difference> configurationDifferences() {
+        return routes == null ? List.of() : routes.configurationDifferences();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.server.service;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
+import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS of the client port; null for plaintext
  * @param webSocketTls the same for the WebSocket port
  * @param partsTls the same for the enabled {@linkplain Part parts} that have TLS, by their names
+ * @param credentials the certificates and credentials of all ports and links, for monitoring
  */
 public record ServerConfiguration(
         BrokerOptions options,
@@ -23,4 +25,5 @@ public record ServerConfiguration(
         @Nullable TokenAuthenticator operator,
         @Nullable TlsSetup tls,
         @Nullable TlsSetup webSocketTls,
-        Map<String, TlsSetup> partsTls) {}
+        Map<String, TlsSetup> partsTls,
+        LoadedCredentials credentials) {}

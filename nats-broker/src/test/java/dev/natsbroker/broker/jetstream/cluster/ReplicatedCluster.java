@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.NatsBrokerBuilder;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -60,7 +61,11 @@ final class ReplicatedCluster implements AutoCloseable {
 
     /** For tests that wait for elections, and do not mind one more on a busy machine. */
     static ReplicatedCluster withShortElections(Path folder, int count) {
-        ReplicatedCluster cluster = new ReplicatedCluster(folder);
+        return withShortElections(folder, count, Disk.system());
+    }
+
+    static ReplicatedCluster withShortElections(Path folder, int count, Disk disk) {
+        ReplicatedCluster cluster = new ReplicatedCluster(folder, disk);
         cluster.elections = builder -> builder.electionTimeout(Duration.ofMillis(400));
         return cluster.startAll(count);
     }

@@ -14,6 +14,9 @@ import dev.natsbroker.broker.disk.SmallFiles;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.takeover.format.BlockBuilder;
 import dev.natsbroker.broker.jetstream.takeover.format.TakeoverException;
+import dev.natsbroker.broker.monitoring.findings.Finding;
+import dev.natsbroker.broker.monitoring.findings.FindingKind;
+import dev.natsbroker.broker.monitoring.findings.Findings;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -464,10 +467,16 @@ class StandaloneTakeoverTest {
                     .singleElement()
                     .asString()
                     .contains("does not match meta.sum");
+            assertThat(new Findings(broker.view()).ofSystem())
+                    .extracting(Finding::kind)
+                    .contains(FindingKind.TAKEOVER_INCOMPLETE);
         }
         disk.flipBit(orders.resolve("meta.inf"), 20, 0);
 
-        AccountClient.assertServes(start().port(), kept.served());
+        NatsBroker repaired = start();
+        AccountClient.assertServes(repaired.port(), kept.served());
+        assertThat(new Findings(repaired.view()).ofSystem())
+                .noneMatch(finding -> finding.kind().topic().equals("servers"));
     }
 
     @Test

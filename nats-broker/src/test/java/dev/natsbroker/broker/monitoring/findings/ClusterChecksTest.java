@@ -9,6 +9,7 @@ import dev.natsbroker.broker.monitoring.MonitoredBroker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,7 +22,8 @@ class ClusterChecksTest {
             Inspection inspection = new Inspection(broker.view(), "");
             ClusterFigures cluster =
                     ClusterFigures.unfounded(List.of(new OutdatedServer("old", new ReleaseNumber(release))));
-            AssetInventory inventory = new AssetInventory(Map.of(), Map.of(), List.of(), Map.of("old", Duration.ZERO));
+            AssetInventory inventory =
+                    new AssetInventory(Map.of(), Map.of(), List.of(), Map.of("old", Duration.ZERO), Set.of());
 
             new ClusterChecks(inspection, cluster, inventory).run();
 

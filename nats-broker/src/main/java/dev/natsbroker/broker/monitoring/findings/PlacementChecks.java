@@ -1,0 +1,104 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.jetstream.meta.Move;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import java.util.List;
+
+/**
+ * Compares the servers of a stream with those that it should have. It reads the catalog, which also names the streams that no running server
+ * has. Consumers need no check of their own, because each replica of a stream holds them all.
+ */
+record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRecord record) {
+
+    static Finding withoutLeader(Affected stream, String cause) {
+        return stream.problem(FindingKind.STREAM_NO_LEADER, "has no leader")
+                .because(cause + " It accepts and delivers nothing.")
+                .remedy(
+                        "Start a majority of its servers, and check the network between them. If they are gone for good,"
+                                + " see \"Lost quorum\" in the manual, or delete the stream.");
+    }
+
+    static String cancelling(String stream) {
+        return "cancel the move with a request to `$JS.API.STREAM.CANCEL_MOVE." + stream + "`.";
+    }
+
+    void run() {
+        List<String> servers = record.assignment().servers();
+        List<String> down = downOf(servers);
+        if (2 * down.size() >= servers.size()) {
+            inspection.add(withoutLeader(stream(), "Of its servers, these are down: " + String.join(", ", down) + '.'));
+            return;
+        }
+        List<String> members = membersOf(servers);
+        downOf(members).forEach(this::offline);
+        if (members.size() < record.config().numReplicas()) {
+            missing(members.size());
+        }
+        move();
+    }
+
+    private void offline(String server) {
+        inspection.add(stream()
+                .part(server)
+                .warning(FindingKind.REPLICA_OFFLINE, "lacks its replica on " + server)
+                .because("That server is down, so the stream tolerates one failure less.")
+                .remedy("Start that server. Or move the replica to a spare one: `nats stream cluster peer-remove "
+                        + record.config().name() + ' ' + server + "`.")
+                .since(inspection.ago(inventory.silenceOf(server))));
+    }
+
+    private void missing(int present) {
+        Finding finding = stream()
+                .warning(
+                        FindingKind.REPLICAS_MISSING,
+                        "has " + present + " of "
+                                + Phrases.count(record.config().numReplicas(), "replica"));
+        String consequence =
+                " Meanwhile the stream and its consumers tolerate fewer failures than num_replicas asks for.";
+        Move move = record.move();
+        if (move != null
+                && membersOf(move.target().servers()).size() >= record.config().numReplicas()) {
+            inspection.add(finding.because("It is being copied to "
+                            + String.join(", ", move.target().servers()) + '.' + consequence)
+                    .remedy("Wait for the copy."));
+        } else {
+            inspection.add(finding.because(
+                            "No further server of its cluster fits its placement and has room for it." + consequence)
+                    .remedy("Add such a server, and the stream gets its replica there."
+                            + (present == 0 ? "" : " Or lower num_replicas to " + present + '.')));
+        }
+    }
+
+    private void move() {
+        Move move = record.move();
+        String cancelling = cancelling(record.config().name());
+        if (move == null && !record.evacuated().isEmpty()) {
+            inspection.add(stream()
+                    .warning(FindingKind.MOVE_STALLED, "cannot leave " + String.join(", ", record.evacuated()))
+                    .because("No other server of its cluster fits its placement and has room for it.")
+                    .remedy("Add such a server, or " + cancelling));
+        } else if (move != null) {
+            downOf(move.target().servers()).stream()
+                    .filter(server -> !record.assignment().servers().contains(server))
+                    .forEach(server -> inspection.add(stream()
+                            .warning(FindingKind.MOVE_STALLED, "does not finish its move")
+                            .because("It moves to " + server + ", which is down.")
+                            .remedy("Start that server, or " + cancelling)));
+        }
+    }
+
+    private List<String> downOf(List<String> servers) {
+        return servers.stream().filter(inventory.offline()::containsKey).toList();
+    }
+
+    /** A removed server is among those of a stream until the stream has moved. */
+    private List<String> membersOf(List<String> servers) {
+        return servers.stream()
+                .filter(server -> !inventory.removed().contains(server))
+                .toList();
+    }
+
+    private Affected stream() {
+        return Affected.stream(record.account(), record.config().name());
+    }
+}
