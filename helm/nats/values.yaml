@@ -312,6 +312,16 @@ configMap:
   patch: []
   name:
 
+# A pod that tests the new configuration before an upgrade changes anything. If the test fails, so does the upgrade.
+configCheck:
+  enabled: true
+  merge: {}
+  patch: []
+
+# The name of a backup. Each claim is then created from the VolumeSnapshot <restoreFrom>-<claim>, such as backup-0412-nats-js-nats-0.
+# That happens once, so the value can stay.
+restoreFrom:
+
 ################################################################################
 # Network
 ################################################################################

@@ -8,6 +8,7 @@
   (include "nats.check.contexts" . | fromYamlArray)
   (include "nats.check.memory" . | fromYamlArray)
   (include "nats.check.claims" . | fromYamlArray)
+  (include "nats.check.restore" . | fromYamlArray)
 -}}
 {{- if $problems -}}
 {{- fail (printf "\n\nThese values cannot work:\n\n- %s\n" (join "\n- " $problems)) -}}
@@ -29,7 +30,7 @@
 {{- /* Kubernetes would refuse the StatefulSet, but only after Helm has changed the configuration. */ -}}
 {{- define "nats.check.claims" -}}
 {{- if .Release.IsUpgrade }}
-{{- $installed := lookup "apps/v1" "StatefulSet" (include "nats.namespace" .) .Values.statefulSet.name }}
+{{- $installed := include "nats.lookup" (list . "apps/v1" "StatefulSet" .Values.statefulSet.name) | fromJson }}
 {{- range $wanted := include "nats.claims" . | fromYamlArray }}
 {{- range dig "spec" "volumeClaimTemplates" list $installed }}
 {{- $has := .spec.resources.requests.storage }}
@@ -39,6 +40,23 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /* A pod takes a claim that exists as it is, so its snapshot would be ignored. */ -}}
+{{- define "nats.check.restore" -}}
+{{- if and .Values.restoreFrom (not (include "nats.claims" . | fromYamlArray)) }}
+- "restoreFrom needs volumes: enable config.jetstream and its fileStore.pvc"
+{{- end }}
+{{- $taken := list }}
+{{- range include "nats.claimsToRestore" . | fromYamlArray }}
+{{- $present := include "nats.lookup" (list $ "v1" "PersistentVolumeClaim" .metadata.name) | fromJson }}
+{{- if and $present (ne .spec.dataSource.name (dig "spec" "dataSource" "name" "" $present)) }}
+{{- $taken = append $taken .metadata.name }}
+{{- end }}
+{{- end }}
+{{- if $taken }}
+- {{ printf "restoreFrom is %s, but the claims %s have other data: remove the value to keep that data, or uninstall the release, delete the claims, and install it again" .Values.restoreFrom (join ", " $taken) | toJson }}
 {{- end }}
 {{- end -}}
 
@@ -95,7 +113,7 @@ limit less 16 MiB. Says nothing where options of the JVM decide, or where anothe
 {{- define "nats.check.memory" -}}
 {{- $limit := dig "resources" "limits" "memory" "" .nats.container -}}
 {{- $bytes := include "nats.bytes" $limit | int64 -}}
-{{- $own := not (regexMatch "(^|/)nats(:|@|$)" .nats.container.image) -}}
+{{- $own := include "nats.isOwnImage" . -}}
 {{- $tuned := regexMatch "\"NATS_SERVER_JAVA_OPTS\"" (toJson .nats.container.env) -}}
 {{- if and $own $limit (lt $bytes 268435456) }}
 - {{ printf "container.resources.limits.memory is %v, and the server needs 256Mi at least: raise it" $limit | toJson }}

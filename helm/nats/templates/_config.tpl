@@ -54,7 +54,7 @@ a claim keeps its size whatever the values say, so the smallest counts.
 {{- $pvc := . -}}
 {{- $pods := ternary (int $.Values.config.cluster.replicas) 1 $.Values.config.cluster.enabled -}}
 {{- range $index := until (ternary $pods 0 $.Release.IsUpgrade) -}}
-  {{- with lookup "v1" "PersistentVolumeClaim" (include "nats.namespace" $) (printf "%s-%s-%d" $pvc.name $.Values.statefulSet.name $index) -}}
+  {{- with include "nats.lookup" (list $ "v1" "PersistentVolumeClaim" (printf "%s-%s-%d" $pvc.name $.Values.statefulSet.name $index)) | fromJson -}}
     {{- $bytes = min $bytes (include "nats.bytes" .spec.resources.requests.storage | int64) -}}
   {{- end -}}
 {{- end -}}

@@ -118,6 +118,13 @@ imagePullPolicy: {{ . }}
 {{- end }}
 {{- end -}}
 
+{{- /* Empty if the release runs the official image of nats-server. */ -}}
+{{- define "nats.isOwnImage" -}}
+{{- if not (regexMatch "(^|/)nats(:|@|$)" .nats.container.image) -}}
+yes
+{{- end -}}
+{{- end -}}
+
 {{- /* Variables from a map: a text, or what else Kubernetes takes, such as valueFrom. */ -}}
 {{- define "nats.env" -}}
 {{- range $name, $value := . }}

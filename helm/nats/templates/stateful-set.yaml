@@ -5,6 +5,10 @@
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "nats.metadata" (list . .Values.statefulSet.name "nats") }}
+  {{- with .Values.restoreFrom }}
+  annotations:
+    nats-broker/restored-from: {{ . | quote }}
+  {{- end }}
 spec:
   # Kubernetes lets nobody change these four in place, nor the volume claims.
   podManagementPolicy: Parallel
@@ -12,11 +16,39 @@ spec:
   selector:
     matchLabels:
       {{- include "nats.selectorLabels" . | nindent 6 }}
-  volumeClaimTemplates: {{ include "nats.claims" . | fromYamlArray | toJson }}
-  replicas: {{ ternary .Values.config.cluster.replicas 1 .Values.config.cluster.enabled }}
+  volumeClaimTemplates: {{ include "nats.claimTemplates" . }}
+  replicas: {{ include "nats.replicas" . }}
   template:
-    {{- include "nats.object" (dict "template" "nats.pod" "input" . "values" .Values.podTemplate "path" "podTemplate") | nindent 4 }}
+    {{- $pod := include "nats.object" (dict "template" "nats.pod" "input" . "values" .Values.podTemplate "path" "podTemplate") | fromYaml }}
+    {{- /* After the merge, which replaces lists. */}}
+    {{- if and .Values.restoreFrom .Values.config.cluster.enabled .Values.config.jetstream.enabled .Values.config.jetstream.fileStore.enabled }}
+    {{- $_ := set $pod.spec "initContainers" (append ($pod.spec.initContainers | default list) (include "nats.restoreContainer" . | fromYaml)) }}
+    {{- end }}
+    {{- toYaml $pod | nindent 4 }}
 {{- end }}
+
+{{- define "nats.replicas" -}}
+{{- ternary .Values.config.cluster.replicas 1 .Values.config.cluster.enabled -}}
+{{- end }}
+
+{{- /*
+A restore has made Helm the owner of claims, and Helm would delete one that has since replaced them, unless that one says so, too. The
+annotation stays when the value goes, because the templates cannot change.
+*/ -}}
+{{- define "nats.claimTemplates" -}}
+{{- $claims := include "nats.claims" . | fromYamlArray -}}
+{{- $areKept := not (empty .Values.restoreFrom) -}}
+{{- if .Release.IsUpgrade -}}
+  {{- $installed := include "nats.lookup" (list . "apps/v1" "StatefulSet" .Values.statefulSet.name) | fromJson -}}
+  {{- range dig "spec" "volumeClaimTemplates" list $installed -}}
+    {{- $areKept = or $areKept (eq "keep" (dig "metadata" "annotations" "helm.sh/resource-policy" "" .)) -}}
+  {{- end -}}
+{{- end -}}
+{{- range ternary $claims list $areKept -}}
+  {{- $_ := merge .metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
+{{- end -}}
+{{- toJson $claims -}}
+{{- end -}}
 
 {{- define "nats.claims" -}}
 {{- with .Values.config.jetstream }}

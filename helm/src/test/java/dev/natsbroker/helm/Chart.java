@@ -9,10 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The chart, rendered as a release called {@code nats} in the namespace {@code messaging}. */
 final class Chart {
     static final Path FOLDER = Path.of("nats").toAbsolutePath();
+
+    private static final Path WITHOUT_CLUSTER = copy(false);
+    private static final Path WITH_CHECK = copy(true);
 
     private Chart() {}
 
@@ -23,7 +27,30 @@ final class Chart {
      * @throws IllegalStateException with Helm's message if the values are wrong
      */
     static Release render(String... values) {
-        return render(FOLDER, values);
+        return render(WITHOUT_CLUSTER, values);
+    }
+
+    /** Like {@link #render}, with the objects of the configuration check. Their annotation {@code helm.sh/hook} is called {@code hook}. */
+    static Release renderWithCheck(String... values) {
+        return render(WITH_CHECK, values);
+    }
+
+    /** A copy whose look-ups find nothing: the library would send them to the cluster of whoever runs the tests. It also leaves out hooks. */
+    private static Path copy(boolean showsCheck) {
+        try (Stream<Path> files = Files.walk(FOLDER)) {
+            Path copy = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "chart");
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path target = copy.resolve(FOLDER.relativize(file));
+                Files.createDirectories(target.getParent());
+                String text = Files.readString(file);
+                Files.writeString(
+                        target, showsCheck ? text.replace("helm.sh/hook: pre-upgrade", "hook: pre-upgrade") : text);
+            }
+            Files.writeString(copy.resolve("templates/_lookup.tpl"), "{{- define \"nats.lookup\" -}}{}{{- end -}}");
+            return copy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Renders another folder, with more templates in it. */

@@ -60,9 +60,11 @@ final class ServerCommand {
 
     private int testConfig(CommandLine commandLine) {
         LoadedConfig loaded = new OptionsSource(commandLine).load(BrokerOptions.defaults());
-        if (!loaded.warnings().isEmpty()) {
+        // A server starts in spite of warnings, so they must not fail an upgrade of the Helm chart.
+        if (!loaded.warnings().isEmpty() && !"ignore".equals(System.getenv("NATS_SERVER_TEST_WARNINGS"))) {
             return fail(String.join("\n", loaded.warnings()));
         }
+        loaded.warnings().forEach(console::complain);
         ServerProcess.check(loaded.options());
         loaded.notes().forEach(console::complain);
         console.complain("configuration file " + commandLine.configFile() + " is valid ("

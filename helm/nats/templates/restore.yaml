@@ -1,0 +1,50 @@
+{{- include "nats.prepare" . }}
+{{- range include "nats.claimsToRestore" . | fromYamlArray }}
+{{- if not (include "nats.lookup" (list $ "v1" "PersistentVolumeClaim" .metadata.name) | fromJson) }}
+---
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- /*
+The claims of all pods, each from its snapshot. None once the StatefulSet has been made for these snapshots: a claim that is replaced later, or
+that a further pod gets, has to be empty. Helm leaves them alone when they are no longer rendered.
+*/ -}}
+{{- define "nats.claimsToRestore" -}}
+{{- with $backup := .Values.restoreFrom }}
+{{- $installed := include "nats.lookup" (list $ "apps/v1" "StatefulSet" $.Values.statefulSet.name) | fromJson }}
+{{- if ne $backup (dig "metadata" "annotations" "nats-broker/restored-from" "" $installed) }}
+{{- range $template := include "nats.claims" $ | fromYamlArray }}
+{{- range $ordinal := until (include "nats.replicas" $ | int) }}
+{{- $name := printf "%s-%s-%d" $template.metadata.name $.Values.statefulSet.name $ordinal }}
+{{- $claim := deepCopy $template }}
+{{- $_ := merge (set $claim.metadata "name" $name) (include "nats.metadata" (list $ $name "nats") | fromYaml).metadata }}
+{{- $_ := merge $claim.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false")) }}
+{{- $_ := set $claim.spec "dataSource" (dict "apiGroup" "snapshot.storage.k8s.io" "kind" "VolumeSnapshot" "name" (printf "%s-%s" $backup $name)) }}
+- {{ toJson $claim }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /*
+Snapshots are never of the same instant, so each server would take the older ones for rolled back, and the cluster would lose its quorum. This
+has them forget what they know of each other's generations: once for each backup, which a file on the volume records.
+*/ -}}
+{{- define "nats.restoreContainer" -}}
+name: restore
+{{ pick .nats.container "image" "imagePullPolicy" "resources" "securityContext" "volumeMounts" | toYaml }}
+command:
+  - sh
+  - -ec
+  - |
+    [ "$(cat "$1/restored-from" 2>/dev/null)" != "$2" ] || exit 0
+    rm -f "$1"/jetstream/cluster/*/*/log/generations
+    sync -f "$1"
+    echo "$2" >"$1/restored-from"
+    sync -f "$1"
+  - restore
+  - {{ .Values.config.jetstream.fileStore.dir | quote }}
+  - {{ .Values.restoreFrom | quote }}
+{{- end -}}

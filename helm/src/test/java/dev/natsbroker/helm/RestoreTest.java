@@ -1,0 +1,101 @@
+package dev.natsbroker.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.monitoring.findings.Findings;
+import dev.natsbroker.broker.runtime.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restoring a release from volume snapshots. {@code .ci/check-chart} has the cases that depend on what is installed. */
+class RestoreTest {
+    private static final String CLUSTER = "config: {cluster: {enabled: true}, jetstream: {enabled: true}}";
+
+    @Test
+    void shouldCreateEachClaimFromItsSnapshotAndKeepIt() {
+        Release release = Chart.render(CLUSTER, "{restoreFrom: monday, config: {resolver: {enabled: true}}}");
+
+        assertThat(release.names().stream().filter(name -> name.startsWith("PersistentVolumeClaim/")))
+                .hasSize(6)
+                .contains("PersistentVolumeClaim/nats-js-nats-2", "PersistentVolumeClaim/nats-resolver-nats-0")
+                .allSatisfy(key -> {
+                    assertThat(release.find(key, "spec", "dataSource", "name"))
+                            .isEqualTo(key.replace("PersistentVolumeClaim/", "monday-"));
+                    assertThat(release.find(key, "metadata", "annotations", "helm.sh/resource-policy"))
+                            .isEqualTo("keep");
+                });
+        assertThat(Release.list(release.statefulSet().get("volumeClaimTemplates")))
+                .allMatch(claim ->
+                        "keep".equals(Release.at(claim, "metadata", "annotations", "helm.sh/resource-policy")));
+    }
+
+    @Test
+    void shouldRefuseARestoreWithoutVolumes() {
+        assertThatThrownBy(() -> Chart.render("restoreFrom: monday")).hasMessageContaining("restoreFrom needs volumes");
+    }
+
+    @Test
+    void shouldPrepareTheStoreOfAServerOnceForEachBackup(@TempDir Path folder) throws IOException {
+        Path store = folder.resolve("a");
+        runCluster(folder);
+        assertThat(generationsIn(store)).isNotEmpty();
+
+        prepare(store, "monday");
+        assertThat(generationsIn(store)).isEmpty();
+
+        runCluster(folder);
+        prepare(store, "monday");
+        assertThat(generationsIn(store)).isNotEmpty();
+        prepare(store, "tuesday");
+        assertThat(generationsIn(store)).isEmpty();
+    }
+
+    private static void prepare(Path store, String backup) {
+        Release release = Chart.render(
+                CLUSTER,
+                "{restoreFrom: %s, config: {jetstream: {fileStore: {dir: '%s'}}}}".formatted(backup, store),
+                "podTemplate: {merge: {spec: {initContainers: [{name: own}]}}}");
+        List<Object> command = Release.list(Release.at(release.pod(), "initContainers", 1, "command"));
+        Command.run(command.stream().map(Object::toString).toArray(String[]::new));
+    }
+
+    private static void runCluster(Path folder) {
+        try (NatsBroker a = start(folder, "a", "");
+                NatsBroker b = start(folder, "b", "'" + a.clusterUri() + "'")) {
+            Await.until(
+                    "the cluster",
+                    () -> Stream.of(a, b)
+                            .allMatch(
+                                    each -> new Findings(each.view()).ofSystem().isEmpty()));
+        }
+    }
+
+    private static NatsBroker start(Path folder, String name, String routes) {
+        String conf =
+                "server_name: %s, listen: '127.0.0.1:-1', jetstream { store_dir: '%s' }, cluster { name: C, listen: '127.0.0.1:-1', routes: [%s] }"
+                        .formatted(name, folder.resolve(name), routes);
+        return NatsBroker.builder()
+                .options(ConfigLoader.ofProcess(MappingCheck.NONE)
+                        .loadText(conf, BrokerOptions.defaults())
+                        .options())
+                .electionTimeout(Duration.ofMillis(400))
+                .start();
+    }
+
+    private static List<Path> generationsIn(Path store) throws IOException {
+        try (Stream<Path> files = Files.walk(store)) {
+            return files.filter(file -> file.endsWith("generations")).toList();
+        }
+    }
+}
