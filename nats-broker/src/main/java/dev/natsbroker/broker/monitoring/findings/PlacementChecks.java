@@ -81,8 +81,8 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
             downOf(move.target().servers()).stream()
                     .filter(server -> !record.assignment().servers().contains(server))
                     .forEach(server -> inspection.add(stream()
-                            .warning(FindingKind.MOVE_STALLED, "does not finish its move")
-                            .because("It moves to " + server + ", which is down.")
+                            .warning(FindingKind.MOVE_STALLED, "moves to " + server + ", which is down")
+                            .because("If that server had begun to fetch the stream, the move waits for it.")
                             .remedy("Start that server, or " + cancelling)));
         }
     }

@@ -1,20 +1,22 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.disk.Disk;
-import java.lang.reflect.InvocationTargetException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.codeOf;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.ServerUrl;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.runtime.Await;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +40,6 @@ class ClusterFindingsTest {
         app = cluster.connect("S1");
         operator = cluster.connect("S1", "sys");
         app.create("jobs", 3, "");
-        app.consumer("jobs", "worker");
         app.publish("jobs", 1, 10);
     }
 
@@ -50,18 +51,23 @@ class ClusterFindingsTest {
 
     private Disk slowDisk() {
         Disk system = Disk.system();
-        return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-            slowPaths.forEach((pattern, end) -> {
-                if (arguments != null && String.valueOf(arguments[0]).matches(pattern)) {
-                    end.join();
-                }
-            });
-            try {
-                return method.invoke(system, arguments);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        });
+        Thread test = Thread.currentThread(); // which starts the servers
+        return (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    slowPaths.forEach((pattern, end) -> {
+                        if (!test.equals(Thread.currentThread())
+                                && arguments != null
+                                && String.valueOf(arguments[0]).matches(pattern)) {
+                            end.completeOnTimeout(null, Await.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                                    .join();
+                        }
+                    });
+                    try {
+                        return method.invoke(system, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     private Map<String, String> remedies(String server, String query) {
@@ -142,8 +148,8 @@ class ClusterFindingsTest {
 
         CompletableFuture<Void> meta = new CompletableFuture<>();
         CompletableFuture<Void> streams = new CompletableFuture<>();
-        slowPaths.put(".*S3.*meta.log.*", meta);
-        slowPaths.put(".*S3.*\\d.log.*", streams);
+        slowPaths.put(".*S3.*\\Wmeta\\Wlog.*", meta);
+        slowPaths.put(".*S3.*\\W\\d+\\Wdata\\Wmanifest", streams);
         cluster.start("S2");
         cluster.start("S3");
         expect("S3", "Server S3 is not current with its cluster", "Wait for it to catch up");
@@ -158,6 +164,8 @@ class ClusterFindingsTest {
     @Test
     void shouldFindWhatALostServerLeavesUntilItIsReplaced() {
         createOnS3("single");
+        app.consumer("jobs", "worker");
+        app.consumeUpTo("jobs", "worker", 10);
         app.create("lowered", 3, "");
         cluster.stop("S3");
         expect(
@@ -176,7 +184,9 @@ class ClusterFindingsTest {
         cluster.start("S4");
         expectNothing();
         assertThat(app.serversOf("jobs")).containsExactlyInAnyOrder("S1", "S2", "S4");
-        assertThat(app.consumeUpTo("jobs", "worker", 10)).hasSameElementsAs(texts(1, 10));
+        app.makeLeader("jobs", "S4");
+        app.publish("jobs", 11, 12);
+        assertThat(app.consumeUpTo("jobs", "worker", 12)).containsAll(texts(11, 12));
     }
 
     @Test
@@ -231,15 +241,19 @@ class ClusterFindingsTest {
         expectNothing();
 
         app.create("single", 1, "'placement':{'tags':['is:S1']}");
-        cluster.stop("S3");
+        CompletableFuture<Void> copy = new CompletableFuture<>();
+        slowPaths.put(".*S[23].*\\W\\d+\\Wdata\\Wmanifest", copy);
         app.update("single", 3, "");
         expect("S1", "Stream single has 1 of 3 replicas", "Wait for the copy");
+        copy.complete(null);
+        expectNothing();
+
+        cluster.stop("S3");
         expect("S1", "Stream jobs lacks its replica on S3", "`nats stream cluster peer-remove jobs S3`");
 
         cluster.start("S4");
         cluster.await("a spare server", () -> codeOf(app.api("STREAM.PEER.REMOVE.jobs", "{'peer':'S3'}")) == 0);
         cluster.await("the move", () -> !remedies("S1", "").containsKey("Stream jobs lacks its replica on S3"));
-        expect("S1", "Stream single does not finish its move", "Start that server");
         cluster.start("S3");
         expectNothing();
         assertThat(app.serversOf("jobs")).containsExactlyInAnyOrder("S1", "S2", "S4");

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.NatsBrokerBuilder;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -12,6 +11,7 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
