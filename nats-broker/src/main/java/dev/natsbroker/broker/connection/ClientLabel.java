@@ -143,7 +143,7 @@ final class ClientLabel {
         if (!identified) {
             return address;
         }
-        return (isGiven(name) ? Subjects.quote(name) + " at " : "")
+        return (name != null && !name.isEmpty() ? Subjects.quote(name) + " at " : "")
                 + address
                 + (user == null ? "" : " as " + Subjects.quote(user));
     }

@@ -203,7 +203,9 @@ final class ClientPublisher {
         Subscription inbox = Router.plainSubscription(
                 sink, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
         if (inbox != null) {
-            connection.refused(Level.DEBUG, RefusalCause.NO_RESPONDERS.of("No responders on " + request.subjectText()));
+            connection.refused(
+                    Level.DEBUG,
+                    RefusalCause.NO_RESPONDERS.of("No responders on " + Subjects.quote(request.subjectText())));
             ClientMessages.appendNoResponders(connection.link().staged(), request, inbox.sid());
         }
     }

@@ -180,7 +180,7 @@ class MessageRefusalsTest extends RefusalFixture {
         wire.post("nobody", "");
         assertThat(wire.ask("nobody", "").headers()).startsWith("NATS/1.0 503");
 
-        assertThat(assertCounted(refusals(), NO_RESPONDERS).text()).endsWith("nobody");
+        assertThat(assertCounted(refusals(), NO_RESPONDERS).text()).endsWith("\"nobody\"");
         assertThat(refusals().total(NO_RESPONDERS)).isOne();
         expectHealthy();
     }

@@ -93,7 +93,7 @@ public final class StreamRestores {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof JetStreamException rejection
                 ? rejection
-                : JetStreamError.STREAM_RESTORE.toException(FailureText.of(cause));
+                : JetStreamError.STREAM_RESTORE.toException(cause == null ? "unknown error" : FailureText.of(cause));
     }
 
     /** Aborts a restore and discards its data. */
