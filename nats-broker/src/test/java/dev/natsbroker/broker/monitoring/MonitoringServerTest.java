@@ -225,7 +225,7 @@ class MonitoringServerTest {
                         .as(link.group(1))
                         .isIn(200, link.group(1).equals("/raftz") ? 404 : 200);
             }
-            assertThat(links).as("pages and style").isEqualTo(14);
+            assertThat(links).as("pages and style").isEqualTo(15);
         }
     }
 

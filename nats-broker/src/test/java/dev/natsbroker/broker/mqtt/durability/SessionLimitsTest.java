@@ -102,7 +102,7 @@ class SessionLimitsTest {
                 .codes();
 
         assertThat(codes).containsExactly(1, QUOTA_EXCEEDED, 1, QUOTA_EXCEEDED);
-        assertThat(server.warnings()).singleElement().asString().contains("raise mqtt max_session_filters");
+        assertThat(server.warnings()).hasSize(2).allMatch(line -> line.contains("raise mqtt max_session_filters"));
         assertThat(count(Event.FILTER_REFUSED)).isEqualTo(2);
         assertThat(server.newSession(clean("")).subscribe("c", 1)).isOne();
         first.unsubscribe("a");
