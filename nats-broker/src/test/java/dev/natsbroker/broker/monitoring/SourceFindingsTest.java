@@ -110,7 +110,8 @@ class SourceFindingsTest {
         server.awaitLast("M", 1);
         server.restartOn(disk); // it connects again only when the clock moves
         server.publish("S", 5);
-        awaitFinding("The origin has removed up to 3 messages by a limit or a purge while this stream was not connected to it.");
+        awaitFinding(
+                "The origin has removed up to 3 messages by a limit or a purge while this stream was not connected to it.");
         awaitFinding("Raise the limits of the origin");
 
         server.update("S", ",'max_msgs':100");

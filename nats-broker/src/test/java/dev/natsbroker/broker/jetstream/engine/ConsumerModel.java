@@ -86,4 +86,11 @@ final class ConsumerModel {
         }
         throw new AssertionError("Consumer " + id + " is " + view + problems + "\nin " + found);
     }
+
+    /** A push consumer that is opened while its client is there delivers before anybody looks. */
+    void mayHavePushed() {
+        if (history.stream().anyMatch(view -> view.config().isPush())) {
+            history.clear();
+        }
+    }
 }

@@ -92,7 +92,10 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
         for (StreamEntry entry : life.served().snapshot()) {
             StreamModel model = streams.get(entry.name());
             if (entry.stream() != null && model != null && model.phase != Phase.GONE && model.kind.copies() == copies) {
-                model.look(entry, entry.stream());
+                if (!life.hasEnded()
+                        || !model.isReopenedAs(entry.stream())) { // the crash may have cut the recovery short
+                    model.look(entry, entry.stream());
+                }
             }
         }
     }

@@ -279,6 +279,11 @@ final class EngineLife implements AutoCloseable {
         return Objects.requireNonNull(served);
     }
 
+    /** Whether the simulated crash has happened, so that nothing that the server does now lasts. */
+    boolean hasEnded() {
+        return disk.isImageTaken();
+    }
+
     boolean hasFailed() {
         return Objects.requireNonNull(engine).hasFailed();
     }

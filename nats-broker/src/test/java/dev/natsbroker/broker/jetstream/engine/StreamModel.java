@@ -59,6 +59,7 @@ final class StreamModel {
     private final Map<String, Identified> identified = new HashMap<>();
 
     private @Nullable StreamEntry entry;
+    private @Nullable Stream living;
     /** Whether the living stream has ended; what it does then is not logged. */
     private boolean ended;
 
@@ -171,9 +172,20 @@ final class StreamModel {
         public void streamUpdated() {}
     }
 
-    /** Notes what the living stream holds now. */
+    /** Whether the server has opened the stream again after a failure of its journal. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean isReopenedAs(Stream stream) {
+        return living != null && living != stream && phase == Phase.THERE && !isInMemory();
+    }
+
+    /** Notes what the living stream holds now. One that was opened again is judged as after a crash. */
     void look(StreamEntry found, Stream stream) {
+        if (isReopenedAs(stream)) {
+            consumers.values().forEach(ConsumerModel::mayHavePushed);
+            recovered(found, stream);
+        }
         entry = found;
+        living = stream;
         if (history.isEmpty() || !last().isStillThatOf(stream)) {
             StreamSnapshot next = StreamSnapshot.of(stream);
             next.checkConsistency(stream);
@@ -292,6 +304,7 @@ final class StreamModel {
     /** Looks at what a crash has left; what is found is where the next life begins. */
     void recovered(StreamEntry present, Stream stream) {
         entry = present;
+        living = stream;
         ended = false;
         StreamSnapshot found = StreamSnapshot.of(stream);
         found.checkConsistency(stream);
