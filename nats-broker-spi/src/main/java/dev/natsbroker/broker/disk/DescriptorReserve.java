@@ -63,10 +63,12 @@ public final class DescriptorReserve {
         return OfProcess.INSTANCE;
     }
 
-    /** Whether a file could not be opened for lack of descriptors, which says nothing about the file. The JDK tells it only by the text. */
+    /**
+     * Whether a file may have failed to open for lack of descriptors, which says nothing about the file. The JDK has subclasses for the usual
+     * causes, and for this one only a text that depends on the C library and the language.
+     */
     public static boolean isExhausted(Throwable failure) {
-        return failure instanceof FileSystemException named
-                && String.valueOf(named.getReason()).startsWith("Too many open files");
+        return failure.getClass() == FileSystemException.class;
     }
 
     /** Takes as many of the missing descriptors as there are; returns how full the reserve is then, from 0 to 1. */
@@ -126,8 +128,7 @@ public final class DescriptorReserve {
 
     /** Calls {@code opener} again with the reserve released, after it has thrown {@code failure}, unless that has another cause. */
     <T> T retry(Opener<T> opener, IOException failure) throws IOException {
-        // The JDK has subclasses for the usual causes, and only the system's translated text for this one.
-        if (failure.getClass() != FileSystemException.class) {
+        if (!isExhausted(failure)) {
             throw failure;
         }
         lock.lock(); // no listener may fill the reserve in between

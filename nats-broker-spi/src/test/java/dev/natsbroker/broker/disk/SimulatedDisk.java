@@ -206,7 +206,7 @@ public final class SimulatedDisk implements Disk {
 
     private void requireDescriptor(Path path) throws IOException {
         if (failingOpens.test(path)) {
-            throw new FileSystemException(path.toString(), null, "Too many open files");
+            throw new FileSystemException(path.toString(), null, "No file descriptors available");
         }
     }
 

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import reactor.netty.DisposableServer;
 
@@ -48,6 +49,9 @@ public final class AcceptGuard extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private static final int PROBES_MAX = 3;
+
+    private final AtomicInteger probes = new AtomicInteger();
     private final Kind kind;
     private final BooleanSupplier hasTls;
     private final DescriptorReserve reserve;
@@ -77,7 +81,7 @@ public final class AcceptGuard extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-        if (reserve.fill() >= kind.reserveMin) {
+        if (reserve.fill() >= kind.reserveMin || admitsProbe((Channel) accepted)) {
             context.fireChannelRead(accepted);
             return;
         }
@@ -85,6 +89,16 @@ public final class AcceptGuard extends ChannelInboundHandlerAdapter {
                 Level.ERROR, RefusalCause.OUT_OF_DESCRIPTORS.of("Refused a " + kind.noun + " connection: " + REASON));
         Channel socket = (Channel) accepted;
         context.channel().eventLoop().register(socket).addListener(registered -> refuse(socket));
+    }
+
+    /** However little is left of the reserve, a failing liveness probe would only add a restart. */
+    private boolean admitsProbe(Channel socket) {
+        if (kind != Kind.MONITORING || probes.get() >= PROBES_MAX) {
+            return false;
+        }
+        probes.incrementAndGet();
+        socket.closeFuture().addListener(closed -> probes.decrementAndGet());
+        return true;
     }
 
     private void refuse(Channel socket) {

@@ -264,6 +264,20 @@ class StorageRemediesTest {
     }
 
     @Test
+    void shouldLockAnIntactStoreAgainWhoseLockFileWasDeleted() throws IOException {
+        start("");
+        stream("");
+        Path lock = store().resolve("jetstream/lock");
+        Files.delete(lock);
+
+        Await.until("a new lock", () -> {
+            broker.clock().advance(Duration.ofSeconds(1));
+            return Files.exists(lock);
+        });
+        expectWorking();
+    }
+
+    @Test
     void shouldNoticeAJournalFileThatWasReplacedByItsCopy() throws IOException {
         start("");
         stream("");

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -59,9 +60,9 @@ class AcceptGuardTest {
     }
 
     @Test
-    void shouldRefuseClientsFirstThenMonitoringAndNeverServers() throws IOException {
+    void shouldRefuseClientsFirstAndNeverAProbeOrAServer() throws IOException {
         descriptors.release(3);
-        assertThat(answerOf(AcceptGuard.Kind.MONITORING, false)).startsWith("HTTP/1.1 503");
+        assertThat(answerOf(AcceptGuard.Kind.MONITORING, false)).isEqualTo(SERVED);
         assertThat(answerOf(AcceptGuard.Kind.SERVER, false)).isEqualTo(SERVED);
 
         descriptors.release(4);
@@ -72,6 +73,24 @@ class AcceptGuardTest {
 
         descriptors.release(2);
         assertThat(answerOf(AcceptGuard.Kind.CLIENT, false)).isEqualTo(SERVED);
+    }
+
+    @Test
+    void shouldAdmitOnlyAFewMonitoringConnectionsWithoutAReserve() {
+        EmbeddedChannel port =
+                new EmbeddedChannel(new AcceptGuard(AcceptGuard.Kind.MONITORING, () -> false, reserve, refusals));
+        List<EmbeddedChannel> probes = List.of(new EmbeddedChannel(), new EmbeddedChannel(), new EmbeddedChannel());
+        probes.forEach(port::writeInbound);
+        probes.get(0).close();
+        port.writeInbound(new EmbeddedChannel());
+        assertThat(port.inboundMessages()).hasSize(4);
+
+        EmbeddedChannel excess = new EmbeddedChannel(false, false);
+        port.writeInbound(excess);
+
+        assertThat(port.inboundMessages()).hasSize(4);
+        assertThat(refusals.total(RefusalCause.OUT_OF_DESCRIPTORS)).isOne();
+        excess.finishAndReleaseAll();
     }
 
     @Test

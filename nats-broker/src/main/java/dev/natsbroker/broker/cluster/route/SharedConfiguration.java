@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,11 @@ import org.jspecify.annotations.Nullable;
  * Digests of the options that all servers of a cluster should agree on, because a client may connect to any of them. The order of lists does
  * not count.
  *
- * <p>Passwords are in one digest together, and it has only 16 bits: that is enough to notice a difference, but so many passwords have the same
- * digest that it identifies none.
+ * <p>A password or token counts only if it is a bcrypt hash: the digest of a plain one would help another server to guess it.
  */
 public final class SharedConfiguration {
     private static final int DIGEST_BYTES = 8;
-    private static final int PASSWORD_DIGEST_BYTES = 2;
+    private static final Pattern BCRYPT = Pattern.compile("\\$2[abxy]?\\$\\d\\d\\$.{53}");
 
     private SharedConfiguration() {}
 
@@ -75,16 +75,18 @@ public final class SharedConfiguration {
                                         : inOrder(user.identity(), user.permissions()))));
         digests.put(
                 "passwords",
-                hash(
-                        inOrder(
-                                logins.password(),
-                                logins.token(),
-                                ofUsers(options, user -> inOrder(user.identity(), user.password()))),
-                        PASSWORD_DIGEST_BYTES));
+                digest(
+                        ifHashed(logins.password()),
+                        ifHashed(logins.token()),
+                        ofUsers(options, user -> inOrder(user.identity(), ifHashed(user.password())))));
         if (options.jetStream().enabled()) {
             digests.put("JetStream limits of accounts", digest(ofAccounts(options, AccountOptions::jetStream)));
         }
         return digests;
+    }
+
+    private static @Nullable String ifHashed(@Nullable String secret) {
+        return secret == null || BCRYPT.matcher(secret).matches() ? secret : "plain";
     }
 
     /** Leaves out the accounts that have nothing, so that a further account is only one difference. */
@@ -108,7 +110,7 @@ public final class SharedConfiguration {
     }
 
     private static String digest(@Nullable Object... values) {
-        return hash(inOrder(values), DIGEST_BYTES);
+        return hash(inOrder(values));
     }
 
     private static String inOrder(@Nullable Object... values) {
@@ -141,10 +143,10 @@ public final class SharedConfiguration {
         }
     }
 
-    private static String hash(String text, int bytes) {
+    private static String hash(String text) {
         try {
             return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)), 0, bytes);
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)), 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("This JDK lacks SHA-256, which every JDK must have", e);
         }

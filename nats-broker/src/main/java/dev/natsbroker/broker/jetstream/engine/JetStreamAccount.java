@@ -364,6 +364,9 @@ public final class JetStreamAccount {
     /** Deletes a stream with its consumers; its name is free immediately. */
     public CompletableFuture<Void> delete(StreamEntry entry) {
         context.lane().requireCurrent();
+        if (entry.isSuspended()) { // its files stay, so its name must not become free
+            return CompletableFuture.failedFuture(JetStreamError.CLUSTER_NOT_AVAILABLE.toException());
+        }
         forget(entry);
         CompletableFuture<Void> done = deleting(entry.name(), entry.ask(StreamConsumers::deleteStream));
         entry.markDeleted();

@@ -80,21 +80,23 @@ final class JetStreamRecovery {
         boolean logsAreWhole = logs.scan();
         root.unreachable().forEach(this::leaveOut);
         openAll(logsAreWhole);
-        replay(workers, 0);
+        replay(0, 0);
     }
 
     /**
-     * Recovers the streams of a lane whose log has failed at {@code position}, on the calling thread: all of them or none.
+     * Recovers the streams of a lane whose log has failed at {@code position}: all of them or none.
      *
+     * @param acknowledged the position up to which clients have had their responses
      * @return their stores, by directory
      */
-    Map<Path, FileStreamStore> runAgain(LaneResources lane, List<Path> directories, long position) throws IOException {
+    Map<Path, FileStreamStore> runAgain(LaneResources lane, List<Path> directories, long position, long acknowledged)
+            throws IOException {
         try {
             boolean logsAreWhole = logs.scan();
             for (Path directory : directories) {
                 opened.add(read(directory, lane, logsAreWhole));
             }
-            replay(task -> {}, position);
+            replay(position, acknowledged);
         } catch (IOException | RuntimeException e) {
             opened.forEach(each -> each.store().abandon());
             throw e;
@@ -103,13 +105,20 @@ final class JetStreamRecovery {
     }
 
     /** @param position how far the logs are known to have come */
-    private void replay(Executor helpers, long position) throws IOException {
+    private void replay(long position, long acknowledged) throws IOException {
         Map<Long, StoreAsset> byAsset = new HashMap<>();
         opened.forEach(each -> byAsset.put(each.store().assetId(), each.store().asset()));
         RecoveryReport report = logs.replay(byAsset::get);
         recovered = opened.stream().map(Recovered::withReplayedDefinition).toList();
         boolean isMissing = logs.isMissing();
-        recovered.forEach(each -> each.endReplay(isMissing || logs.lacksItsEnd(), logs.unknownBytes()));
+        boolean isShort = logs.endsBefore(acknowledged);
+        recovered.forEach(each -> each.endReplay(isMissing || isShort || logs.lacksItsEnd(), logs.unknownBytes()));
+        if (isShort) {
+            String text =
+                    "JetStream: the disk has lost changes that were acknowledged before their sync, as a sync_interval"
+                            + " allows. The sequences of the streams skip ahead, so that none is used twice";
+            log.refused(Level.ERROR, RefusalCause.STORE_FAILED.of(text));
+        }
         if (isMissing && !(recovered.isEmpty() && unreadable.isEmpty())) {
             log.error(
                     "JetStream: the journal in " + root.journal()
@@ -123,7 +132,7 @@ final class JetStreamRecovery {
             Path kept = root.keepJournal(logs.startPosition());
             log.warn("JetStream: a copy of the journal with the entries of unreadable streams is kept in " + kept);
         }
-        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), helpers);
+        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), workers);
         startPosition = logs.startPosition();
     }
 

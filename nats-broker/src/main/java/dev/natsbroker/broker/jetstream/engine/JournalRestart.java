@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class JournalRestart {
     private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** A journal that fails again sooner has a lasting fault, and the pause keeps growing. */
+    private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final int PROBE_BYTES = 4096;
 
     /**
@@ -57,6 +61,7 @@ final class JournalRestart {
     /** When the journal was last seen working, or the last attempt ended. */
     private long pausedAt;
 
+    private long restartedAt;
     private String lastProblem = "";
 
     JournalRestart(Parts parts, LaneResources lane) {
@@ -73,6 +78,9 @@ final class JournalRestart {
         }
         if (journal.failure() == null) {
             pausedAt = setup.clock().nanoTime();
+            if (pausedAt - restartedAt >= STABLE_NANOS) {
+                pauseNanos = PAUSE_MIN_NANOS;
+            }
             failIfUntrusted();
         } else if (setup.clock().nanoTime() - pausedAt >= pauseNanos) {
             attempt();
@@ -148,7 +156,12 @@ final class JournalRestart {
             for (StreamReplica copy : copies) {
                 resume(copy, Objects.requireNonNull(recovered.get(copy.directory())));
             }
-            restarted(copies.size());
+            String failure = journal.failure();
+            if (failure == null) {
+                restarted(copies.size());
+            } else {
+                postpone(new IOException(failure));
+            }
         } catch (IOException | RuntimeException e) {
             postpone(e);
         }
@@ -159,7 +172,10 @@ final class JournalRestart {
         JetStreamRecovery recovery =
                 new JetStreamRecovery(setup, parts.root(), parts.logs().recovery(lane.number()), parts.stores());
         Map<Path, FileStreamStore> stores = recovery.runAgain(
-                lane, copies.stream().map(StreamReplica::directory).toList(), position);
+                lane,
+                copies.stream().map(StreamReplica::directory).toList(),
+                position,
+                journal.acknowledgedAtDiscard());
         try {
             journal.reopened(
                     parts.logs().open(lane.number(), recovery.startPosition(), lane, journal),
@@ -187,8 +203,9 @@ final class JournalRestart {
                         + lane.number() + ")");
         isRunning = false;
         lastProblem = "";
-        pauseNanos = PAUSE_MIN_NANOS;
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_MAX_NANOS);
         pausedAt = setup.clock().nanoTime();
+        restartedAt = pausedAt;
     }
 
     private void postpone(Throwable cause) {

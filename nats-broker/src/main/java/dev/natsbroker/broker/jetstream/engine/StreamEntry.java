@@ -29,6 +29,7 @@ public final class StreamEntry {
     private volatile SubjectSet subjects;
     private volatile @Nullable Stream stream;
     private volatile @Nullable StreamConsumers consumers;
+    private volatile boolean isSuspended;
     private boolean deleted;
 
     StreamEntry(JetStreamAccount account, StreamConfig config, Instant created) {
@@ -83,6 +84,15 @@ public final class StreamEntry {
     /** Whether the creation of the stream has failed. */
     public boolean wasNeverMade() {
         return deleted && stream == null;
+    }
+
+    /** Its store is being recovered, after which another entry replaces this one. Called on the stream's lane. */
+    void markSuspended() {
+        isSuspended = true;
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
     }
 
     void markDeleted() {

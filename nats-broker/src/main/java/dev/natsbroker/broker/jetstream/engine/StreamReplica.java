@@ -243,6 +243,9 @@ public final class StreamReplica {
     void suspend() {
         if (!isSuspended) {
             isSuspended = true;
+            if (entry != null) {
+                entry.markSuspended();
+            }
             stores.stopped().remove(this);
             halt(this::resign);
             storage.lane().lane().runSafely(fileStore()::abandon);

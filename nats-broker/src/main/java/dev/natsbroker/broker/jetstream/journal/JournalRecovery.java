@@ -55,6 +55,7 @@ public final class JournalRecovery implements LogRecovery {
     private final List<LaneRecovery> lanes = new ArrayList<>();
     private final List<Path> foreign = new ArrayList<>();
     private boolean scanned;
+    private boolean isOfThisBoot;
     private long entries;
     private long skippedEntries;
     private long startPosition = START_STEP;
@@ -101,7 +102,7 @@ public final class JournalRecovery implements LogRecovery {
     @Override
     public boolean scan() throws IOException {
         scanned = true;
-        boolean isOfThisBoot = BootMarker.isOfThisBoot(disk, directory);
+        isOfThisBoot = BootMarker.isOfThisBoot(disk, directory);
         for (Path path : disk.list(directory)) {
             if (!wanted.test(path) || NO_LANES.contains(String.valueOf(path.getFileName()))) {
                 continue;
@@ -125,6 +126,11 @@ public final class JournalRecovery implements LogRecovery {
     @Override
     public boolean lacksItsEnd() {
         return lanes.stream().anyMatch(LaneRecovery::lacksItsEnd);
+    }
+
+    @Override
+    public boolean endsBefore(long position) {
+        return position > 0 && lanes.stream().allMatch(lane -> lane.highest() < position);
     }
 
     @Override
@@ -195,7 +201,9 @@ public final class JournalRecovery implements LogRecovery {
         for (LaneRecovery lane : lanes) {
             lane.finish(startPosition);
         }
-        BootMarker.write(disk, directory); // last: writes torn by a power loss must never appear to belong to this boot
+        if (!isOfThisBoot) { // otherwise another lane may be reading it for its own recovery
+            BootMarker.write(disk, directory); // last: writes torn by a power loss must never appear to be of this boot
+        }
     }
 
     /**

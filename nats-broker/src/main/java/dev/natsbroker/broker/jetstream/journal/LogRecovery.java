@@ -31,6 +31,11 @@ public interface LogRecovery {
     /** Whether the end of a log is missing, so that any stream may lack its last changes. */
     boolean lacksItsEnd();
 
+    /** Whether the logs that were scanned end before {@code position}. */
+    default boolean endsBefore(long position) {
+        return false;
+    }
+
     /** The number of damaged bytes that may have belonged to any asset; known after {@link #replay}. */
     long unknownBytes();
 

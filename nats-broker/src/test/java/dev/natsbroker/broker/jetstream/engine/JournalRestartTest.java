@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
@@ -10,7 +11,9 @@ import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -145,6 +148,31 @@ class JournalRestartTest {
     }
 
     @Test
+    void shouldUseNoSequenceTwiceIfTheDiskHasDroppedAcknowledgedWrites() throws IOException {
+        Map<Path, ByteBuffer> earlier = new HashMap<>();
+        for (Path journal : disk.files(path -> path.toString().endsWith(".journal"))) {
+            try (DiskFile file = disk.openExisting(journal)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                file.read(bytes, 0);
+                earlier.put(journal, bytes.clear());
+            }
+        }
+        long last = publish("A").path("seq").asLong();
+        disk.failForce(1);
+        assertThat(codeOf(publish("A"))).isEqualTo(STORE_FAILED);
+        for (Map.Entry<Path, ByteBuffer> journal : earlier.entrySet()) {
+            try (DiskFile file = disk.openExisting(journal.getKey())) {
+                file.write(journal.getValue(), 0);
+            }
+        }
+
+        pass(3);
+
+        assertThat(publish("A").path("seq").asLong()).isGreaterThan(last);
+        assertThat(server.log).anyMatch(line -> line.contains("has lost changes that were acknowledged"));
+    }
+
+    @Test
     void shouldStayReadableWhileNothingCanBeWritten() throws IOException {
         disk.failWrites(path -> true);
         assertThat(codeOf(publish("A"))).isEqualTo(STORE_FAILED);
@@ -162,6 +190,7 @@ class JournalRestartTest {
     void shouldBeUnavailableButNotMissingWhileItsRecoveryFails() throws IOException {
         failRecoveryOfA();
 
+        assertThat(codeOf(ask("$JS.API.STREAM.DELETE.A", ""))).isEqualTo(UNAVAILABLE);
         assertThat(codeOf(ask("$JS.API.STREAM.INFO.A", ""))).isEqualTo(UNAVAILABLE);
         assertThat(server.hasFailed()).isTrue();
 
@@ -218,7 +247,7 @@ class JournalRestartTest {
             ask("$JS.API.STREAM.CREATE." + name, "{'name':'" + name + "'}");
             disk.failForce(1);
             assertThat(codeOf(ask(name, "refused"))).isEqualTo(STORE_FAILED);
-            pass(3);
+            pass(5); // the pause doubles if the journal fails again so soon
             assertThat(codeOf(ask("$JS.API.STREAM.DELETE." + name, ""))).isZero();
         }
 

@@ -206,7 +206,7 @@ class ConfigurationChecksTest {
                 ServersView others = Objects.requireNonNull(c.broker().view().servers());
                 Map<String, String> changes = new LinkedHashMap<>();
                 changes.put("max_payload", accounts.replace("1MB", "2MB"));
-                changes.put("passwords", accounts.replace("one", "three"));
+                changes.put("passwords", accounts.replace("one", "\"$2a$11$" + "a".repeat(53) + '"'));
                 changes.put("permissions", accounts.replace("[x, y]", "[x]"));
                 changes.put("mappings", accounts.replace("m: n", "m: o"));
                 changes.put("accounts", accounts.replace("accounts {", "accounts { B {},"));

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,20 +19,26 @@ import org.jspecify.annotations.Nullable;
  * broker in this JVM must not even open the file: a system property marks the directory as locked, which also works across class loaders.
  */
 public final class StoreLock implements AutoCloseable {
+    private static final String NAME = "lock";
     private static final String TAKEN = "dev.natsbroker.store.";
 
     private final String key;
-    private final FileChannel file;
-    private final FileLock lock;
-    private final Path path;
-    private final FileIdentity identity;
+    private final Path root;
+    private final FileIdentity directory;
 
-    private StoreLock(String key, FileChannel file, FileLock lock, Path path) {
-        this.path = path;
-        this.identity = FileIdentity.of(path);
+    /** Guards {@link #held}, which the lanes check and may replace. */
+    private final ReentrantLock replacing = new ReentrantLock();
+
+    private LockedFile held;
+
+    /** Closing the file releases its lock. */
+    private record LockedFile(FileChannel file, FileIdentity identity) {}
+
+    private StoreLock(String key, Path root) throws IOException {
         this.key = key;
-        this.file = file;
-        this.lock = lock;
+        this.root = root;
+        this.directory = FileIdentity.of(root);
+        this.held = lock(root);
     }
 
     /**
@@ -46,7 +53,7 @@ public final class StoreLock implements AutoCloseable {
         }
         StoreLock taken = null;
         try {
-            taken = lock(root, key);
+            taken = new StoreLock(key, root);
         } finally {
             if (taken == null) {
                 System.getProperties().remove(key);
@@ -55,8 +62,8 @@ public final class StoreLock implements AutoCloseable {
         return taken;
     }
 
-    private static StoreLock lock(Path root, String key) throws IOException {
-        Path path = root.resolve("lock");
+    private static LockedFile lock(Path root) throws IOException {
+        Path path = root.resolve(NAME);
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
@@ -69,7 +76,7 @@ public final class StoreLock implements AutoCloseable {
         if (lock == null) {
             throw inUse(root, "another server");
         }
-        return new StoreLock(key, file, lock, path);
+        return new LockedFile(file, FileIdentity.of(path));
     }
 
     /** An identity that is equal for all paths of a directory. */
@@ -91,18 +98,40 @@ public final class StoreLock implements AutoCloseable {
                 + ": stop that one, or choose another store_dir");
     }
 
-    /** The path of the locked file if that leads to it no longer; otherwise null. */
+    /** The path of the locked file if that leads to it no longer, and it cannot be locked again; otherwise null. */
     @Nullable
     Path displaced() {
-        return identity.isAt(path) ? null : path;
+        Path path = root.resolve(NAME);
+        replacing.lock();
+        try {
+            return held.identity().isAt(path) || relock() ? null : path;
+        } finally {
+            replacing.unlock();
+        }
+    }
+
+    /** Cleaners of temporary files and operators delete the empty file from a store that is intact. */
+    private boolean relock() {
+        if (!held.file().isOpen() || !directory.isAt(root)) {
+            return false;
+        }
+        try {
+            LockedFile before = held;
+            held = lock(root);
+            before.file().close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Override
     public void close() throws IOException {
+        replacing.lock();
         try {
-            lock.release();
-            file.close();
+            held.file().close();
         } finally {
+            replacing.unlock();
             System.getProperties().remove(key);
         }
     }

@@ -34,6 +34,7 @@ public final class LaneLog implements LogListener {
     private @Nullable CompletableFuture<Void> closed;
 
     private long discardedAt;
+    private long acknowledgedAtDiscard;
 
     /**
      * A log that is not open yet.
@@ -122,10 +123,16 @@ public final class LaneLog implements LogListener {
         SharedLog own = current.log;
         if (own != null) {
             discardedAt = own.position();
+            acknowledgedAtDiscard = own.durablePosition();
             current.log = null;
         }
         commits().settle();
         return discardedAt;
+    }
+
+    /** The durable position of the log that was {@linkplain #discard discarded}. */
+    public long acknowledgedAtDiscard() {
+        return acknowledgedAtDiscard;
     }
 
     /** Continues with another log after a recovery. What still refers to the earlier queue keeps being rejected. */
