@@ -57,6 +57,8 @@
 {{- end }}
 {{- if $taken }}
 - {{ printf "restoreFrom is %s, but the claims %s have other data: remove the value to keep that data, or uninstall the release, delete the claims, and install it again" .Values.restoreFrom (join ", " $taken) | toJson }}
+{{- else if and (include "nats.claimsToRestore" . | fromYamlArray) (include "nats.upgradedStatefulSet" . | fromJson) }}
+- {{ printf "restoreFrom is %s, but the StatefulSet %s was not installed from that backup: remove the value, or uninstall the release, delete the claims, and install it again" .Values.restoreFrom .Values.statefulSet.name | toJson }}
 {{- end }}
 {{- end -}}
 

@@ -42,6 +42,11 @@ Note: {{ . }}
 - "without config.monitor a rollout does not wait for replicas to catch up, and streams may pause during it."
 {{- end }}
 {{- end }}
+{{- if .Release.IsUpgrade }}
+{{- with (include "nats.configCheck" . | fromYaml).unconfirmed }}
+- {{ printf "the configuration was not tested before this upgrade, because the pod of the check might not have found %s." (join ", " .) | toJson }}
+{{- end }}
+{{- end }}
 {{- if and .Values.tlsCA.enabled (not (include "nats.caFile" .)) }}
 - "tlsCA.enabled does nothing without tlsCA.configMapName or tlsCA.secretName."
 {{- end }}

@@ -1,59 +1,80 @@
 {{- include "nats.prepare" . }}
-{{- $values := .Values.configCheck | default dict }}
-{{- if and (dig "enabled" true $values) (include "nats.isOwnImage" .) }}
-{{- include "nats.configCheck" (list . $values) }}
+{{- $check := include "nats.configCheck" . | fromYaml }}
+{{- if not $check.unconfirmed }}
+{{- range $check.objects }}
+---
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{- /*
 Before an upgrade changes anything, a pod with the new image, variables and volumes tests the new configuration. Nothing of the new release
-exists then, so the ConfigMaps and Secrets of the release come along as copies. Input: the root, the values of the check.
+exists then, so the ConfigMaps and Secrets of the release come along as copies. All else must be installed: a parent chart or an operator may
+create it only after the check, which would wait for it in vain.
+
+Output: a map with
+  objects      the copies and the pod
+  unconfirmed  what the pod needs, and may not find
 */ -}}
 {{- define "nats.configCheck" -}}
-{{- $root := index . 0 -}}
-{{- $values := index . 1 -}}
+{{- $values := .Values.configCheck | default dict -}}
+{{- if and (dig "enabled" true $values) (include "nats.isOwnImage" .) -}}
 {{- $own := dict -}}
-{{- $awaitsOthers := false -}}
-{{- $config := include "nats.object" (dict "template" "nats.configMap" "input" $root "values" $root.Values.configMap "path" "configMap") | fromYaml -}}
-{{- range prepend ($root.Values.extraResources | default list) $config -}}
+{{- $config := include "nats.object" (dict "template" "nats.configMap" "input" . "values" .Values.configMap "path" "configMap") | fromYaml -}}
+{{- range prepend (.Values.extraResources | default list) $config -}}
   {{- if and (kindIs "map" .) (has .kind (list "ConfigMap" "Secret")) -}}
     {{- $_ := set $own (printf "%s/%s" .kind .metadata.name) . -}}
-  {{- else -}}
-    {{- $awaitsOthers = true -}}
   {{- end -}}
 {{- end -}}
-{{- $pod := include "nats.object" (dict "template" "nats.configCheckPod" "input" $root "values" $values "path" "configCheck") | fromYaml -}}
+{{- $pod := include "nats.object" (dict "template" "nats.configCheckPod" "input" . "values" $values "path" "configCheck") | fromYaml -}}
 {{- $used := dict -}}
 {{- include "nats.useCopies" (dict "node" $pod.spec "own" $own "used" $used) -}}
-{{- /* Another of the extraResources, such as a Certificate, may yet produce a secret, for which the pod would wait in vain. */ -}}
-{{- $isPossible := true -}}
-{{- range $key, $reference := $used -}}
-  {{- if and $awaitsOthers (not (hasKey $own $key)) (not (include "nats.isInstalled" (list $root $reference.kind $reference.name))) -}}
-    {{- $isPossible = false -}}
+{{- with $pod.spec.serviceAccountName | default $pod.spec.serviceAccount -}}
+  {{- $_ := set $used (printf "ServiceAccount/%s" .) list -}}
+{{- end -}}
+{{- $objects := list -}}
+{{- $unconfirmed := include "nats.newPodSettings" (list . $pod.spec) | fromYamlArray -}}
+{{- range $id, $keys := $used -}}
+  {{- $object := get $own $id | default dict -}}
+  {{- if $object -}}
+    {{- $metadata := (include "nats.metadata" (list $ (printf "%s-check" $object.metadata.name) "config-check") | fromYaml).metadata -}}
+    {{- $_ := set $metadata "annotations" (include "nats.beforeUpgrade" "-1" | fromYaml) -}}
+    {{- $objects = append $objects (set (deepCopy $object) "metadata" $metadata) -}}
+  {{- else if $.Release.IsUpgrade -}}
+    {{- $object = include "nats.lookup" (list $ "v1" (dir $id) (base $id)) | fromJson -}}
+  {{- end -}}
+  {{- if $object -}}
+    {{- $present := keys ($object.data | default dict) ($object.stringData | default dict) ($object.binaryData | default dict) -}}
+    {{- range $keys -}}
+      {{- if not (has . $present) -}}
+        {{- $unconfirmed = append $unconfirmed (printf "the key %s of %s" . $id) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- else -}}
+    {{- $unconfirmed = append $unconfirmed $id -}}
   {{- end -}}
 {{- end -}}
-{{- if $isPossible -}}
-{{- range $key, $object := $own -}}
-{{- if hasKey $used $key }}
-{{- $copy := deepCopy $object }}
-{{- $_ := set $copy "metadata" (include "nats.metadata" (list $root (printf "%s-check" $object.metadata.name) "config-check") | fromYaml).metadata }}
-{{- $_ := set $copy.metadata "annotations" (include "nats.beforeUpgrade" "-1" | fromYaml) }}
----
-{{ toYaml $copy }}
-{{- end -}}
-{{- end }}
----
-{{ toYaml $pod }}
+{{- toYaml (dict "objects" (append $objects $pod) "unconfirmed" $unconfirmed) -}}
 {{- end -}}
 {{- end -}}
 
-{{- /* Empty unless this is an upgrade, and the object exists. Input: the root, its kind, its name. */ -}}
-{{- define "nats.isInstalled" -}}
-{{- $root := index . 0 -}}
-{{- if $root.Release.IsUpgrade -}}
-{{- if include "nats.lookup" (list $root "v1" (index . 1) (index . 2)) | fromJson -}}
-yes
-{{- end -}}
-{{- end -}}
+{{- /*
+The classes and CSI volumes of a pod that the installed servers do not have. They name objects that Helm may have no right to look up.
+Input: the root, the spec of the pod.
+*/ -}}
+{{- define "nats.newPodSettings" -}}
+{{- $spec := index . 1 -}}
+{{- $installed := dig "spec" "template" "spec" dict (include "nats.upgradedStatefulSet" (first .) | fromJson) -}}
+{{- range $field := list "priorityClassName" "runtimeClassName" }}
+{{- if and (get $spec $field) (ne (get $spec $field) (get $installed $field)) }}
+- {{ printf "the %s %s" $field (get $spec $field) | toJson }}
+{{- end }}
+{{- end }}
+{{- range $spec.volumes }}
+{{- if and .csi (not (has . ($installed.volumes | default list))) }}
+- {{ printf "the volume %s" .name | toJson }}
+{{- end }}
+{{- end }}
 {{- end -}}
 
 {{- /* A failed check stays, for its log. Input: the weight. */ -}}
@@ -65,7 +86,8 @@ helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 
 {{- /* The pod of a server without what would keep it from being scheduled or from ending, and without the servers' volumes and clients. */ -}}
 {{- define "nats.configCheckPod" -}}
-{{- $server := (include "nats.object" (dict "template" "nats.statefulSet" "input" . "values" .Values.statefulSet "path" "statefulSet") | fromYaml).spec.template -}}
+{{- $servers := (include "nats.object" (dict "template" "nats.statefulSet" "input" . "values" .Values.statefulSet "path" "statefulSet") | fromYaml).spec -}}
+{{- $server := $servers.template -}}
 {{- $container := dict -}}
 {{- range $server.spec.containers -}}
   {{- if eq .name $.nats.container.name -}}
@@ -87,9 +109,6 @@ helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- with $spec.affinity -}}
   {{- $_ := set $spec "affinity" (pick . "nodeAffinity") -}}
 {{- end -}}
-{{- if and .Values.serviceAccount.enabled (not (include "nats.isInstalled" (list . "ServiceAccount" .Values.serviceAccount.name))) -}}
-  {{- $_ := unset $spec "serviceAccountName" -}}
-{{- end -}}
 {{- /* The running servers hold the claims, so those become empty directories. */ -}}
 {{- $volumes := dict -}}
 {{- range prepend ($spec.initContainers | default list) $container -}}
@@ -105,6 +124,12 @@ helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
   {{- $_ := set $spec "volumes" (append $spec.volumes $volume) -}}
 {{- end -}}
 {{- $metadata := (include "nats.metadata" (list . (printf "%s-config-check" .Values.statefulSet.name) "config-check") | fromYaml).metadata -}}
+{{- /* Workload identity and policies need the labels. Those of the selector would make it a server, and Istio's overrides its annotation. */ -}}
+{{- range $name, $value := omit ($server.metadata.labels | default dict) "sidecar.istio.io/inject" -}}
+  {{- if not (or (hasKey $metadata.labels $name) (hasKey ($servers.selector.matchLabels | default dict) $name)) -}}
+    {{- $_ := set $metadata.labels $name $value -}}
+  {{- end -}}
+{{- end -}}
 {{- /* Injectors of secrets keep their annotations, but a sidecar would never end. */ -}}
 {{- $annotations := omit ($server.metadata.annotations | default dict) "prometheus.io/scrape" "checksum/config" -}}
 {{- $sidecars := dict "sidecar.istio.io/inject" "false" "linkerd.io/inject" "disabled" "vault.hashicorp.com/agent-pre-populate-only" "true" -}}
@@ -118,20 +143,26 @@ Points the references to the release's own ConfigMaps and Secrets at their copie
 Input: a map with
   node  a part of a pod
   own   the objects of the release, by Kind/name
-  used  gets the kind and name of each reference, by Kind/name
+  used  gets the keys that the pod names in each object, by Kind/name
 */ -}}
 {{- define "nats.useCopies" -}}
-{{- $kinds := dict "secret" "Secret" "secretRef" "Secret" "secretKeyRef" "Secret" "configMap" "ConfigMap" "configMapRef" "ConfigMap" "configMapKeyRef" "ConfigMap" -}}
+{{- $kinds := dict "secret" "Secret" "secretRef" "Secret" "secretKeyRef" "Secret" "imagePullSecrets" "Secret" "configMap" "ConfigMap" "configMapRef" "ConfigMap" "configMapKeyRef" "ConfigMap" -}}
 {{- if or (kindIs "map" .node) (kindIs "slice" .node) -}}
 {{- range $field, $value := .node -}}
   {{- $kind := get $kinds (toString $field) -}}
-  {{- if and $kind (kindIs "map" $value) -}}
-    {{- $nameField := hasKey $value "secretName" | ternary "secretName" "name" -}}
-    {{- $name := get $value $nameField -}}
-    {{- $key := printf "%s/%s" $kind $name -}}
-    {{- $_ := set $.used $key (dict "kind" $kind "name" $name) -}}
-    {{- if hasKey $.own $key -}}
-      {{- $_ := set $value $nameField (printf "%s-check" $name) -}}
+  {{- if and $kind (or (kindIs "map" $value) (kindIs "slice" $value)) -}}
+    {{- range $reference := kindIs "slice" $value | ternary $value (list $value) -}}
+      {{- $nameField := hasKey $reference "secretName" | ternary "secretName" "name" -}}
+      {{- $name := get $reference $nameField -}}
+      {{- $id := printf "%s/%s" $kind $name -}}
+      {{- $keys := get $.used $id | default list -}}
+      {{- range append ($reference.items | default list) $reference -}}
+        {{- $keys = append $keys .key -}}
+      {{- end -}}
+      {{- $_ := set $.used $id (compact $keys | uniq) -}}
+      {{- if hasKey $.own $id -}}
+        {{- $_ := set $reference $nameField (printf "%s-check" $name) -}}
+      {{- end -}}
     {{- end -}}
   {{- else -}}
     {{- include "nats.useCopies" (dict "node" $value "own" $.own "used" $.used) -}}

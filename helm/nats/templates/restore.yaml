@@ -13,7 +13,7 @@ that a further pod gets, has to be empty. Helm leaves them alone when they are n
 {{- define "nats.claimsToRestore" -}}
 {{- with $backup := .Values.restoreFrom }}
 {{- $installed := include "nats.lookup" (list $ "apps/v1" "StatefulSet" $.Values.statefulSet.name) | fromJson }}
-{{- if ne $backup (dig "metadata" "annotations" "nats-broker/restored-from" "" $installed) }}
+{{- if ne $backup (include "nats.restoredFrom" (dig "spec" "volumeClaimTemplates" list $installed)) }}
 {{- range $template := include "nats.claims" $ | fromYamlArray }}
 {{- range $ordinal := until (include "nats.replicas" $ | int) }}
 {{- $name := printf "%s-%s-%d" $template.metadata.name $.Values.statefulSet.name $ordinal }}
@@ -28,13 +28,20 @@ that a further pod gets, has to be empty. Helm leaves them alone when they are n
 {{- end }}
 {{- end -}}
 
+{{- /* The backup that a StatefulSet was made for, if any. Input: its claim templates. */ -}}
+{{- define "nats.restoredFrom" -}}
+{{- dig "metadata" "annotations" "nats-broker/restored-from" "" (first . | default dict) -}}
+{{- end -}}
+
 {{- /*
 Snapshots are never of the same instant, so each server would take the older ones for rolled back, and the cluster would lose its quorum. This
-has them forget what they know of each other's generations: once for each backup, which a file on the volume records.
+has them forget what they know of each other's generations: once for each backup, which a file on the volume records. The container stays
+as long as the StatefulSet, so that a claim that is added later gets that file while it is empty. Input: the root, the backup.
 */ -}}
 {{- define "nats.restoreContainer" -}}
+{{- $root := first . -}}
 name: restore
-{{ pick .nats.container "image" "imagePullPolicy" "resources" "securityContext" "volumeMounts" | toYaml }}
+{{ pick $root.nats.container "image" "imagePullPolicy" "resources" "securityContext" "volumeMounts" | toYaml }}
 command:
   - sh
   - -ec
@@ -45,6 +52,6 @@ command:
     echo "$2" >"$1/restored-from"
     sync -f "$1"
   - restore
-  - {{ .Values.config.jetstream.fileStore.dir | quote }}
-  - {{ .Values.restoreFrom | quote }}
+  - {{ $root.Values.config.jetstream.fileStore.dir | quote }}
+  - {{ last . | quote }}
 {{- end -}}

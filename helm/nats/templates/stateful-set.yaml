@@ -2,13 +2,11 @@
 {{- include "nats.object" (dict "template" "nats.statefulSet" "input" . "values" .Values.statefulSet "path" "statefulSet") }}
 
 {{- define "nats.statefulSet" -}}
+{{- $claims := include "nats.claimTemplates" . -}}
+{{- $backup := include "nats.restoredFrom" (fromJsonArray $claims) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "nats.metadata" (list . .Values.statefulSet.name "nats") }}
-  {{- with .Values.restoreFrom }}
-  annotations:
-    nats-broker/restored-from: {{ . | quote }}
-  {{- end }}
 spec:
   # Kubernetes lets nobody change these four in place, nor the volume claims.
   podManagementPolicy: Parallel
@@ -16,13 +14,13 @@ spec:
   selector:
     matchLabels:
       {{- include "nats.selectorLabels" . | nindent 6 }}
-  volumeClaimTemplates: {{ include "nats.claimTemplates" . }}
+  volumeClaimTemplates: {{ $claims }}
   replicas: {{ include "nats.replicas" . }}
   template:
     {{- $pod := include "nats.object" (dict "template" "nats.pod" "input" . "values" .Values.podTemplate "path" "podTemplate") | fromYaml }}
     {{- /* After the merge, which replaces lists. */}}
-    {{- if and .Values.restoreFrom .Values.config.cluster.enabled .Values.config.jetstream.enabled .Values.config.jetstream.fileStore.enabled }}
-    {{- $_ := set $pod.spec "initContainers" (append ($pod.spec.initContainers | default list) (include "nats.restoreContainer" . | fromYaml)) }}
+    {{- if and $backup .Values.config.cluster.enabled .Values.config.jetstream.enabled .Values.config.jetstream.fileStore.enabled }}
+    {{- $_ := set $pod.spec "initContainers" (append ($pod.spec.initContainers | default list) (include "nats.restoreContainer" (list . $backup) | fromYaml)) }}
     {{- end }}
     {{- toYaml $pod | nindent 4 }}
 {{- end }}
@@ -31,21 +29,28 @@ spec:
 {{- ternary .Values.config.cluster.replicas 1 .Values.config.cluster.enabled -}}
 {{- end }}
 
+{{- /* The installed StatefulSet as JSON; {} unless this is an upgrade that sees it. */ -}}
+{{- define "nats.upgradedStatefulSet" -}}
+{{- if .Release.IsUpgrade -}}
+{{- include "nats.lookup" (list . "apps/v1" "StatefulSet" .Values.statefulSet.name) -}}
+{{- else -}}
+{}
+{{- end -}}
+{{- end -}}
+
 {{- /*
-A restore has made Helm the owner of claims, and Helm would delete one that has since replaced them, unless that one says so, too. The
-annotation stays when the value goes, because the templates cannot change.
+The templates name the backup because they cannot change: Kubernetes itself then refuses another backup for running servers, also where the
+chart sees no cluster. For the same reason, the annotations stay when the value goes.
+
+A restore has made Helm the owner of claims, and Helm would delete one that has since replaced them, unless that one is to be kept, too.
 */ -}}
 {{- define "nats.claimTemplates" -}}
 {{- $claims := include "nats.claims" . | fromYamlArray -}}
-{{- $areKept := not (empty .Values.restoreFrom) -}}
-{{- if .Release.IsUpgrade -}}
-  {{- $installed := include "nats.lookup" (list . "apps/v1" "StatefulSet" .Values.statefulSet.name) | fromJson -}}
-  {{- range dig "spec" "volumeClaimTemplates" list $installed -}}
-    {{- $areKept = or $areKept (eq "keep" (dig "metadata" "annotations" "helm.sh/resource-policy" "" .)) -}}
+{{- $installed := dig "spec" "volumeClaimTemplates" list (include "nats.upgradedStatefulSet" . | fromJson) -}}
+{{- with $backup := .Values.restoreFrom | default (include "nats.restoredFrom" $installed) -}}
+  {{- range $claims -}}
+    {{- $_ := mergeOverwrite .metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep" "nats-broker/restored-from" $backup)) -}}
   {{- end -}}
-{{- end -}}
-{{- range ternary $claims list $areKept -}}
-  {{- $_ := merge .metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
 {{- end -}}
 {{- toJson $claims -}}
 {{- end -}}

@@ -9,14 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The chart, rendered as a release called {@code nats} in the namespace {@code messaging}. */
 final class Chart {
     static final Path FOLDER = Path.of("nats").toAbsolutePath();
 
-    private static final Path WITHOUT_CLUSTER = copy(false);
-    private static final Path WITH_CHECK = copy(true);
+    private static final Path WITHOUT_CLUSTER = copy(UnaryOperator.identity(), "{}");
+    private static final Path WITH_CHECK = copy(Chart::showCheck, "{}");
 
     private Chart() {}
 
@@ -35,18 +36,33 @@ final class Chart {
         return render(WITH_CHECK, values);
     }
 
-    /** A copy whose look-ups find nothing: the library would send them to the cluster of whoever runs the tests. It also leaves out hooks. */
-    private static Path copy(boolean showsCheck) {
+    /**
+     * Like {@link #renderWithCheck}, as an upgrade.
+     *
+     * @param installed what the look-ups find: a YAML map of objects by {@code Kind/name}
+     */
+    static Release renderUpgrade(String installed, String... values) {
+        String lookup = "{{- get (fromYaml `%s`) (print (index . 2) `/` (index . 3)) | default dict | toJson -}}"
+                .formatted(installed);
+        return render(copy(text -> showCheck(text).replaceAll("\\$?\\.Release\\.IsUpgrade", "true"), lookup), values);
+    }
+
+    /** The library leaves out hooks. */
+    private static String showCheck(String template) {
+        return template.replace("helm.sh/hook: pre-upgrade", "hook: pre-upgrade");
+    }
+
+    /** A copy with a stub for the look-ups: the library would send them to the cluster of whoever runs the tests. */
+    private static Path copy(UnaryOperator<String> edit, String lookup) {
         try (Stream<Path> files = Files.walk(FOLDER)) {
             Path copy = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "chart");
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path target = copy.resolve(FOLDER.relativize(file));
                 Files.createDirectories(target.getParent());
-                String text = Files.readString(file);
-                Files.writeString(
-                        target, showsCheck ? text.replace("helm.sh/hook: pre-upgrade", "hook: pre-upgrade") : text);
+                Files.writeString(target, edit.apply(Files.readString(file)));
             }
-            Files.writeString(copy.resolve("templates/_lookup.tpl"), "{{- define \"nats.lookup\" -}}{}{{- end -}}");
+            Files.writeString(
+                    copy.resolve("templates/_lookup.tpl"), "{{- define \"nats.lookup\" -}}" + lookup + "{{- end -}}");
             return copy;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -21,6 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restoring a release from volume snapshots. {@code .ci/check-chart} has the cases that depend on what is installed. */
 class RestoreTest {
     private static final String CLUSTER = "config: {cluster: {enabled: true}, jetstream: {enabled: true}}";
+    private static final String RESTORED =
+            "StatefulSet/nats: {spec: {volumeClaimTemplates: [{metadata: {name: nats-js, annotations: {nats-broker/restored-from: monday}}, spec: {resources: {requests: {storage: 10Gi}}}}]}}";
+    private static final String RESTORED_BY_HAND =
+            "config: {jetstream: {fileStore: {pvc: {merge: {metadata: {annotations: {helm.sh/resource-policy: keep, nats-broker/restored-from: monday}}}}}}}";
 
     @Test
     void shouldCreateEachClaimFromItsSnapshotAndKeepIt() {
@@ -38,6 +42,29 @@ class RestoreTest {
         assertThat(Release.list(release.statefulSet().get("volumeClaimTemplates")))
                 .allMatch(claim ->
                         "keep".equals(Release.at(claim, "metadata", "annotations", "helm.sh/resource-policy")));
+    }
+
+    @Test
+    void shouldChangeWhatKubernetesKeepsImmutableForAnotherBackup() {
+        assertThat(Chart.render(CLUSTER, RESTORED_BY_HAND, "restoreFrom: tuesday")
+                        .statefulSet()
+                        .get("volumeClaimTemplates"))
+                .isNotEqualTo(Chart.render(CLUSTER, "restoreFrom: monday")
+                        .statefulSet()
+                        .get("volumeClaimTemplates"));
+    }
+
+    @Test
+    void shouldLeaveTheStatefulSetAsItIsWhenTheValueGoes() {
+        assertThat(List.of(Chart.renderUpgrade(RESTORED, CLUSTER), Chart.render(CLUSTER, RESTORED_BY_HAND)))
+                .extracting(Release::statefulSet)
+                .containsOnly(Chart.render(CLUSTER, "restoreFrom: monday").statefulSet());
+    }
+
+    @Test
+    void shouldRefuseAnotherBackupForAnInstalledStatefulSet() {
+        assertThatThrownBy(() -> Chart.renderUpgrade(RESTORED, CLUSTER, "restoreFrom: tuesday"))
+                .hasMessageContaining("the StatefulSet nats was not installed from that backup");
     }
 
     @Test
