@@ -22,19 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param tls by what they are for: the {@linkplain TlsPort#label label} of a port, or a link
  * @param remotes the credentials of the leaf node remotes, by their files
  */
-public record LoadedCredentials(Map<String, Tls> tls, Map<Path, CredentialsFile> remotes) {
+public record LoadedCredentials(Map<String, LoadedTls> tls, Map<Path, CredentialsFile> remotes) {
     /** Of a server without any. */
     public static final LoadedCredentials NONE = new LoadedCredentials(Map.of(), Map.of());
 
     /** The label of the TLS with which accounts are fetched. */
     public static final String RESOLVER = "resolver";
 
-    /** A TLS block, with its certificates. */
-    public record Tls(TlsOptions options, Certificates certificates) {}
-
     /** Reads the files. Call it before they are loaded for use: one that is replaced in between then costs a reload, and hides no old one. */
     public static LoadedCredentials of(BrokerOptions options) {
-        Map<String, Tls> tls = new LinkedHashMap<>();
+        Map<String, LoadedTls> tls = new LinkedHashMap<>();
         for (TlsPort port : TlsPort.values()) {
             add(tls, port.label(), port.tlsIn(options));
         }
@@ -51,9 +48,9 @@ public record LoadedCredentials(Map<String, Tls> tls, Map<Path, CredentialsFile>
         return new LoadedCredentials(tls, credentials);
     }
 
-    private static void add(Map<String, Tls> all, String label, @Nullable TlsOptions options) {
+    private static void add(Map<String, LoadedTls> all, String label, @Nullable TlsOptions options) {
         if (options != null) {
-            all.put(label, new Tls(options, Certificates.of(options)));
+            all.put(label, new LoadedTls(options, Certificates.of(options)));
         }
     }
 
@@ -82,7 +79,7 @@ public record LoadedCredentials(Map<String, Tls> tls, Map<Path, CredentialsFile>
     }
 
     private List<List<X509Certificate>> chainsOf(TlsPort port) {
-        Tls loaded = tls.get(port.label());
+        LoadedTls loaded = tls.get(port.label());
         return loaded == null ? List.of() : loaded.certificates().chains();
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.monitoring.LoadedCredentials;
+import dev.natsbroker.broker.monitoring.LoadedTls;
 import dev.natsbroker.broker.runtime.FileKinds;
 import dev.natsbroker.broker.transport.Certificates;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ record CertificateChecks(Inspection inspection) {
         }
     }
 
-    private void files(String use, LoadedCredentials.Tls tls) {
+    private void files(String use, LoadedTls tls) {
         List<Path> files = Certificates.filesOf(tls.options());
         if (files.stream().anyMatch(FileKinds::isPipe)) {
             return;
