@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jwt.ResolvedAccounts;
 import dev.natsbroker.broker.jwt.StoredAccounts;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
 import dev.natsbroker.broker.monitoring.LoadedCredentials;
+import dev.natsbroker.broker.monitoring.LoadedTls;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -124,7 +125,7 @@ public record LoginServices(
         return resolver.prepareUrl(url, resolverClient(after, clock), timeout(next.options()));
     }
 
-    private static LoadedCredentials.@Nullable Tls resolverTls(ServerConfiguration configuration) {
+    private static @Nullable LoadedTls resolverTls(ServerConfiguration configuration) {
         return configuration.credentials().tls().get(LoadedCredentials.RESOLVER);
     }
 
