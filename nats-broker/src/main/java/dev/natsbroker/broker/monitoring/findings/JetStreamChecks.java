@@ -69,6 +69,7 @@ final class JetStreamChecks {
                 FindingKind.STORE_FAILED,
                 "has failed to write to its disk",
                 "Repair the disk, raise the limit of open files, or move back what was moved: the server then recovers by itself."
+                        + " If the server has created that directory anew, move the new one aside first."
                         + " If files of the store were deleted or replaced, restart it, and restore what it then lacks from a backup.");
         new StorageChecks(inspection)
                 .server(engine, !JetStreamProblems.fullDisk(lanes).isEmpty());

@@ -14,7 +14,7 @@ record ReplicaChecks(Inspection inspection, Affected stream) {
         return stream.part(server)
                 .warning(FindingKind.REPLICA_LAGGING, "has a lagging replica on " + server)
                 .remedy(
-                        "If it does not catch up, check the disk and the network there. Restart no other server meanwhile.");
+                        "If it does not catch up, check the findings, the disk and the network there. Restart no other server meanwhile.");
     }
 
     void run(LedStream led) {

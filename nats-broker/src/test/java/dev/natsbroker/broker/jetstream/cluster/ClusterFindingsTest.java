@@ -154,7 +154,10 @@ class ClusterFindingsTest {
         cluster.start("S3");
         expect("S3", "Server S3 is not current with its cluster", "Wait for it to catch up");
         meta.complete(null);
-        expect("S3", "Stream jobs has a lagging replica on S3", "If it does not catch up, check the disk");
+        expect(
+                "S3",
+                "Stream jobs has a lagging replica on S3",
+                "If it does not catch up, check the findings, the disk");
         streams.complete(null);
         expectNothing();
         assertThat(remedies("S1", "?acc=APP")).isEmpty();
