@@ -79,8 +79,12 @@ test('finds what is wrong with a server, and admits what it may not check', asyn
   ownServer,
 }) => {
   const [certificate, key] = [test.info().outputPath('cert.pem'), test.info().outputPath('key.pem')];
-  const request = 'req -x509 -newkey rsa:2048 -nodes -days 3 -subj /CN=localhost'.split(' ');
-  execFileSync('openssl', [...request, '-out', certificate, '-keyout', key], { stdio: 'pipe' });
+  const request = 'req -new -newkey rsa:2048 -nodes -subj /CN=localhost'.split(' ');
+  const input = execFileSync('openssl', [...request, '-keyout', key], { stdio: 'pipe' });
+  execFileSync('openssl', ['x509', '-req', '-days', '0', '-signkey', key, '-out', certificate], {
+    input,
+    stdio: 'pipe',
+  });
   const server = await ownServer(`
     server_name: lonely
     write_deadline: 100ms
@@ -98,8 +102,8 @@ test('finds what is wrong with a server, and admits what it may not check', asyn
 
   await signIn('observer', '/', server);
   await expect(finding(page, /Server 127.0.0.1:\d+ is unreachable/)).toBeVisible();
-  await expect(finding(page, 'console certificate of lonely expires in 2 days')).toBeVisible();
-  await finding(page, `Client ${hostile} was disconnected as a slow consumer`).click();
+  await expect(finding(page, 'console certificate of lonely has expired')).toBeVisible();
+  await finding(page, 'Server lonely has disconnected 1 slow consumer').click();
   await expect(page.getByRole('dialog', { name: hostile })).toContainText('Slow Consumer');
 
   await signIn('empty', '/', server);
