@@ -2,42 +2,24 @@ package dev.natsbroker.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.monitoring.refusals.Counted;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Await;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Causes the findings of consumers and dead letters, follows their remedies, and ends healthy. */
 @Tag("full")
-class ConsumerFindingsTest {
+class ConsumerFindingsTest extends ConsumerScenarioFixture {
 
     private static final String DEAD_LETTERS = ",'metadata':{'broker.dead_letter':'DEAD'}";
     private static final int HOUR = 3_600;
-
-    private final SimulatedDisk disk = new SimulatedDisk(1);
-    private ConsumerScenario server;
-
-    @BeforeEach
-    void start(@TempDir Path folder) {
-        server = new ConsumerScenario(folder, disk);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
-    }
 
     @Test
     void shouldFindAConsumerThatTerminatesAllItsJobsUntilJobsSucceed() {

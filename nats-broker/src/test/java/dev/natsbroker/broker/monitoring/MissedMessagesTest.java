@@ -2,16 +2,11 @@ package dev.natsbroker.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.runtime.Await;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,20 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /** What a consumer's info says of the messages that it was due and will never acknowledge. */
 @Tag("full")
-class MissedMessagesTest {
-
-    private final SimulatedDisk disk = new SimulatedDisk(1);
-    private ConsumerScenario server;
-
-    @BeforeEach
-    void start(@TempDir Path folder) {
-        server = new ConsumerScenario(folder, disk);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
-    }
+class MissedMessagesTest extends ConsumerScenarioFixture {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """

@@ -2,37 +2,19 @@ package dev.natsbroker.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Findings that the metadata of a stream or consumer silences. */
 @Tag("full")
-class SilencedFindingsTest {
+class SilencedFindingsTest extends ConsumerScenarioFixture {
 
     private static final String SILENCE = ",'metadata':{'broker.silence.consumer_missed':'it is a cache'}";
-
-    private final SimulatedDisk disk = new SimulatedDisk(1);
-    private ConsumerScenario server;
-
-    @BeforeEach
-    void start(@TempDir Path folder) {
-        server = new ConsumerScenario(folder, disk);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
-    }
 
     private void overflow() {
         server.stream("S", ",'max_msgs':1");

@@ -2,34 +2,16 @@ package dev.natsbroker.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.runtime.Await;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Causes the findings of mirrors and sources, follows their remedies, and ends healthy. */
 @Tag("full")
-class SourceFindingsTest {
-
-    private final SimulatedDisk disk = new SimulatedDisk(1);
-    private ConsumerScenario server;
-
-    @BeforeEach
-    void start(@TempDir Path folder) {
-        server = new ConsumerScenario(folder, disk);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
-    }
+class SourceFindingsTest extends ConsumerScenarioFixture {
 
     @Test
     void shouldFindAMirrorWithoutOrigin() {
