@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server as a process: what callers wait for, signal and read. */
 @Tag("full")
+@Tag("executable")
 class ServerProcessTest {
     private static final Pattern MONITORING = Pattern.compile("\"monitoring\":\\[\"(http://[^\"]+)\"");
 

@@ -65,6 +65,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The application describes its messages, and AsyncAPI's own parser accepts the description. */
 @Tag("full")
+@Tag("node-scripts")
 class AsyncApiTest {
     private static final String EXPOSED = "management.endpoints.web.exposure.include=asyncapi";
 

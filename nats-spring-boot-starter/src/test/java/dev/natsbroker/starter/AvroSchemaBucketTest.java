@@ -29,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 
 /** Applications with different versions of a record, which share nothing but a schema bucket. */
 @Tag("full")
+@Tag("node-scripts")
 class AvroSchemaBucketTest extends AvroApplications {
     static class ReceiverOfV2 extends Receiver<V2> {}
 

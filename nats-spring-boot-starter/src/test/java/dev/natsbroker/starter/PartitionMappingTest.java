@@ -45,6 +45,7 @@ class PartitionMappingTest {
     }
 
     @Test
+    @Tag("reference")
     void shouldAgreeWithNatsServer() throws Exception {
         String executable = System.getProperty("test.nats-server", "");
         assumeFalse(executable.isEmpty(), "needs -Dtest.nats-server");

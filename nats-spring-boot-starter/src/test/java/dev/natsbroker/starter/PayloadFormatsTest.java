@@ -54,6 +54,7 @@ import org.springframework.messaging.handler.annotation.SendTo;
 
 /** Protobuf, Avro and CloudEvents between an application and a program in JavaScript, and within the application. */
 @Tag("full")
+@Tag("node-scripts")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PayloadFormatsTest {
     private static final String PREFIX = "formats.${nats.cloud-events.mode}";

@@ -25,6 +25,7 @@ import org.springframework.context.annotation.Configuration;
 /** An application without a web server in a JVM of its own, which ends when nothing keeps it alive. */
 @EmbeddedOnly
 @Tag("full")
+@Tag("applications")
 class WorkerProcessTest {
 
     @Configuration(proxyBeanMethods = false)

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The same migrations with nats-server as the old system. */
 @Tag("full")
+@Tag("reference")
 @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
 class ReferenceMigrationTest extends MigrationTest {
 

@@ -32,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The servers of a cluster are replaced one by one with this version, while clients publish and consume. */
 @Tag("full")
+@Tag("upgrade")
 class RollingUpgradeTest {
     private static final int SERVERS = 3;
     private static final int PUBLISHERS = 2;

@@ -43,6 +43,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * for progress, so the machine's speed changes only how long it takes.
  */
 @Tag("full")
+@Tag("applications")
 class ExactlyOnceTest {
     /** Catches a hang, and lets several JVMs start side by side on a busy machine. */
     private static final Duration LIMIT = Duration.ofMinutes(3);

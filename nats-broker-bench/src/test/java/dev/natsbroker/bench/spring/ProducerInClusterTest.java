@@ -26,6 +26,7 @@ import org.springframework.context.ApplicationContext;
  * and each of three servers is killed. Each fault follows a number of calls, so the machine's speed changes only how long it takes.
  */
 @Tag("full")
+@Tag("applications")
 class ProducerInClusterTest extends ProducerFixture {
     private static final int CALLS = 500_000;
     private static final int STEP = 28_000;

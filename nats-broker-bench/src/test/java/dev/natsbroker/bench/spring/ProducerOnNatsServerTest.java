@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** nats-server ignores a producer's numbers, so the starter alone has to keep the order, and ids have to keep repeats out. */
 @Tag("full")
+@Tag("applications")
 @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
 class ProducerOnNatsServerTest extends ProducerFixture {
     private NodeProcess server;

@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
  * response, so the server does the same however slowly it runs. What timing still adds to some rounds, a low quantile leaves out.
  */
 @Tag("full")
+@Tag("processes")
 class BudgetTest {
     private static final int ROUNDS = 21;
     private static final int WARM_UP_ROUNDS = 5;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 @Tag("full")
+@Tag("processes")
 class KilledBrokerTest {
     private static final int STREAMS = 3;
     private static final int IN_FLIGHT = 64;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A broker whose JVM has little memory refuses and cuts off before it ends, and goes on. */
 @SuppressWarnings("try") // closing a connection may be interrupted
 @Tag("full")
+@Tag("processes")
 class LittleMemoryTest {
     private static final String LITTLE = "-Xmx96m";
     private static final JetStreamOptions PATIENT =

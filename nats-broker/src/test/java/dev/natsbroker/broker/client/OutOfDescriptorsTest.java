@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients use up the file descriptors of a real process. */
 @Tag("full")
+@Tag("processes")
 @DisabledOnOs(OS.WINDOWS)
 class OutOfDescriptorsTest {
     private static final int LIMIT = 512;

@@ -7,10 +7,11 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Tests of the full tier that run our broker together with a nats-server, whose path is the property {@value ReferenceServer#PATH}. */
+/** Tests that run our broker together with a nats-server, whose path is the property {@value ReferenceServer#PATH}. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("full")
+@Tag("reference")
 @EnabledIfSystemProperty(
         named = ReferenceServer.PATH,
         matches = ".+",

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a stream and a listener get from a PostgreSQL. */
 @Tag("full")
+@Tag("capture")
 class ChangesTest extends PostgresFixture {
     record Invoice(
             int id,

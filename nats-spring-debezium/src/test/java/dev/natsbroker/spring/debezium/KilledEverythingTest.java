@@ -49,6 +49,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * progress, so the machine's speed changes only how long it takes.
  */
 @Tag("full")
+@Tag("capture")
 class KilledEverythingTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final long SEED = Long.getLong("test.seed", 1);

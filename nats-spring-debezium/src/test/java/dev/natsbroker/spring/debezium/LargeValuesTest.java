@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The large values that PostgreSQL leaves out of an update that does not change them. */
 @Tag("full")
+@Tag("capture")
 class LargeValuesTest extends PostgresFixture {
     private static final String LARGE = "x".repeat(5000);
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a source goes on after a failure, and when it must not. */
 @Tag("full")
+@Tag("capture")
 class RecoveryTest extends PostgresFixture {
     private static final int SIZE_MAX = 4096;
 

@@ -11,6 +11,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** A database or a stream that has gone back to an earlier state. */
 @Tag("full")
+@Tag("capture")
 class RestoreTest extends PostgresFixture {
     @Test
     void shouldRefuseARestoredDatabaseWhoseLogHasPassedThePosition() throws Exception {

@@ -44,6 +44,7 @@ import org.springframework.web.socket.messaging.WebSocketStompClient;
 
 /** Two instances on different servers of a cluster. {@code -Dnatsbroker.test.server=URL,URL} names other servers for them. */
 @Tag("full")
+@Tag("node-scripts")
 class InstancesTest {
 
     private static final @Nullable String GIVEN_SERVERS = System.getProperty("natsbroker.test.server");

@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("full")
+@Tag("databases")
 class MySqlOutboxTest extends OutboxContract {
     @RegisterExtension
     static final DatabaseServer server = DatabaseServer.mysql();

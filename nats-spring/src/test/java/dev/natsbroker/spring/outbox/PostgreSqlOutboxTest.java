@@ -24,6 +24,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The contract, and the {@link LowWaterMark}. */
 @Tag("full")
+@Tag("databases")
 class PostgreSqlOutboxTest extends OutboxContract {
     @RegisterExtension
     static final DatabaseServer server = DatabaseServer.postgresql();

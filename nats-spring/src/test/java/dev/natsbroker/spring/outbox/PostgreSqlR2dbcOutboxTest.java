@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("full")
+@Tag("databases")
 class PostgreSqlR2dbcOutboxTest extends R2dbcOutboxContract {
     @RegisterExtension
     static final DatabaseServer server = DatabaseServer.postgresql();

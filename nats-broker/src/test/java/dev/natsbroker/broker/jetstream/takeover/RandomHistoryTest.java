@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Those are left to {@code -Dtest.seed}, because nats-server now and then drops a request after its own election.
  */
 @Tag("full")
+@Tag("reference")
 @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
 class RandomHistoryTest {
     private Deployment deployment;

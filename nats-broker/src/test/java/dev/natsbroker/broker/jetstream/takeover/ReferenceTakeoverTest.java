@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 
 /** nats-server writes a store, and this server starts on it with the same configuration. */
 @Tag("full")
+@Tag("reference")
 @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
 class ReferenceTakeoverTest {
     private static final List<String> KEYS = List.of("", "key: secret", "key: secret, cipher: aes");

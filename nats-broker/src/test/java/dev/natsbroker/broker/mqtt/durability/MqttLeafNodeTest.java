@@ -47,6 +47,7 @@ class MqttLeafNodeTest {
     }
 
     @Test
+    @Tag("reference")
     @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
     void shouldKeepSessionsInANatsServer() {
         try (ReferenceServer hub =
@@ -58,6 +59,7 @@ class MqttLeafNodeTest {
     }
 
     @Test
+    @Tag("reference")
     @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
     void shouldLeaveTheCleanSessionsOfARunningNatsServerAlone() {
         String conf = "server_name: H, mqtt { listen: '127.0.0.1:-1' }, jetstream { domain: hub, store_dir: '%s' }, %s";

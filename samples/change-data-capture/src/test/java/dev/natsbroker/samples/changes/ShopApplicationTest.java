@@ -14,6 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 @Tag("full")
+@Tag("capture")
 class ShopApplicationTest {
     /** Catches a hang, and leaves a busy machine all the time that it needs. */
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -23,6 +23,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** A reader who follows the tutorial sees what the page shows. The module's README has the rules for its blocks. */
 @Tag("full")
+@Tag("tutorial")
 class TutorialTest {
     private static final Path CLONE = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = CLONE.resolve("docs/tutorial.md");
