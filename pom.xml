@@ -60,7 +60,8 @@
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Nor does the quick tier start Kotlin's compiler for one test class. -->
     <test.kotlin.phase>none</test.kotlin.phase>
-    <forkCount>1C</forkCount>
+    <!-- Two modules are built at a time (.mvn/maven.config), and a class with real elections must not run beside two other JVMs of tests. -->
+    <forkCount>1</forkCount>
     <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
     <surefire.timeout>2400</surefire.timeout>
 
@@ -121,13 +122,14 @@
     <!-- Only samples can be run: `mvn -pl samples/orders -am spring-boot:run` passes over the modules that they are made of. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
-    <argLine>${test.jit} ${test.gc}</argLine>
+    <argLine>${test.jit} ${test.gc} ${test.pages}</argLine>
+    <test.pages/>
     <!--
-      Tests end sooner without the optimizing compiler, and with the simplest collector. The tests of the executable have that compiler,
-      and CI runs the engine's tests of threads and sockets a second time with it.
+      Tests end sooner without the optimizing compiler, and with the simplest collector; the sizes keep loaded classes from causing
+      collections. The tests of the executable have that compiler, and CI runs the engine's tests of threads and sockets a second time with it.
     -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <test.gc>-XX:+UseSerialGC</test.gc>
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</test.jit>
+    <test.gc>-XX:+UseSerialGC -XX:MetaspaceSize=256m</test.gc>
   </properties>
 
   <dependencyManagement>
@@ -723,8 +725,6 @@
       <properties>
         <excludedGroups/>
         <test.tier>full</test.tier>
-        <!-- These tests also wait: for elections, disks and other processes. -->
-        <forkCount>1.5C</forkCount>
         <test.kotlin.phase>process-test-classes</test.kotlin.phase>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
@@ -740,6 +740,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- A new JVM touches each page of its heap for the first time, and a page fault is expensive in a virtual machine. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.pages>-XX:+UseTransparentHugePages</test.pages>
+      </properties>
     </profile>
     <!-- A test that is named runs, whatever its tier. -->
     <profile>

@@ -17,7 +17,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <argLine>-Dnatsbroker.helm.version=${project.version}</argLine>
+    <argLine>${test.jit} ${test.gc} -Dnatsbroker.helm.version=${project.version}</argLine>
   </properties>
 
   <dependencies>

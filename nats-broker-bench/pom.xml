@@ -15,8 +15,6 @@
     <!-- Nobody compiles against it. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- Its slow tests each run several JVMs, whose servers would miss their heartbeats beside another such test. -->
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -12,6 +12,8 @@
 
   <properties>
     <module.name>dev.natsbroker.broker</module.name>
+    <!-- No other module runs Java tests meanwhile: they come before the engine, or wait for it. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -12,8 +12,6 @@
 
   <properties>
     <module.name>dev.natsbroker.spring.debezium</module.name>
-    <!-- Its slow tests each run several JVMs, whose servers would miss their heartbeats beside another such test. -->
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
