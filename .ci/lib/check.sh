@@ -12,6 +12,10 @@ fail() {
   exit 1
 }
 
+contains() {
+  [[ " ${*:2} " == *" $1 "* ]]
+}
+
 # Reports that the check goes on without a part, for the list at the end of the run.
 skip_part() {
   echo "ci: skipped: $1" >&2

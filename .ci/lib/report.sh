@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # Runs checks, keeps what each has taken and skipped in the directory $results, and prints the report at the end.
 
-# Runs .ci/check-NAME with further arguments. It leaves NAME.status with its exit status, seconds, and seconds of processor time.
+# Runs the check NAME, by the command in the further arguments. It leaves NAME.status with its exit status, seconds, and seconds of processor time.
 run_check() {
   local name=$1 status=0 TIMEFORMAT='%0R %0U %0S' took user system
   shift
   echo "ci: $name"
   touch "$results/$name.started"
   # In a subshell, or the processor time would include that of the checks that end in the background meanwhile.
-  (set +e; time CI_SKIPPED=$results/$name.skipped ".ci/check-$name" "$@" 2>&3 </dev/null) 3>&2 2>"$results/$name.time" || status=$?
+  (set +e; time CI_SKIPPED=$results/$name.skipped "$@" 2>&3 </dev/null) 3>&2 2>"$results/$name.time" || status=$?
   read -r took user system < <(tail -n 1 "$results/$name.time")
   # A program that a check runs may end with the same status as a check that is skipped.
   [[ $status != 77 || -s $results/$name.skipped ]] || status=1
@@ -18,8 +18,7 @@ run_check() {
 
 # The next run of Maven overwrites the reports of classes that both run.
 keep_test_reports() {
-  find ./*/target/surefire-reports samples/*/target/surefire-reports -name 'TEST-*.xml' -newer "$results/$1.started" \
-    -exec install -D -t "$results/tests/$1" {} + 2>/dev/null || true
+  reports_since "$results/$1.started" | xargs -r -d '\n' install -D -t "$results/tests/$1"
 }
 
 outcome_of() {
