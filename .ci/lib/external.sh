@@ -40,16 +40,16 @@ inputs_of() {
       git grep --untracked -lF @WithNatsServer -- '*/src/test/*'
       ;;
     executable) own=("${server[@]}" "$app/test/*/ChildServer.java" "$app/test/resources") ;;
-    upgrade) own=("$app/test/*/upgrade/*" "$engine/jetstream/peer/ReleaseNumber.java" 'nats-broker/src/test/resources/*/release/names/*') ;;
+    upgrade) own=("$app/test/*/upgrade/*" "$engine/jetstream/peer" 'nats-broker/src/test/resources/*/release/names/*') ;;
     databases) own=('nats-spring/src/*/outbox/*' "$starter/transaction") ;;
-    applications) own=("$starter"/{client,core,listener,outbox,partition,transaction} "$bench/*/spring/*" 'nats-spring-boot-starter/*/Worker*') ;;
+    applications) own=("$starter"/{client,core,listener,outbox,partition,reactive,transaction} "$bench/*/spring/*" 'nats-spring-boot-starter/*/Worker*') ;;
     capture) own=(nats-spring-debezium samples/change-data-capture/src "$starter/change" "$bench/*/Postgres.java") ;;
     node-scripts) own=("$starter"/{asyncapi,avro,support} nats-spring-websocket nats-spring-boot-starter/src/test/{js,'*/NodeScript.java'}) ;;
     tutorial) own=(docs/tutorial.md samples/tutorial/src nats-server nats-{spring,autoconfigure}/src/main) ;;
     integrations) own=(docs/cloud-stream.md nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
     samples) own=(samples/pom.xml nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
-    helm) own=("$engine/config") ;;
-    newest-jdk) own=("${server[@]}" "$app/test/java" {"$engine","$engine_tests"}/{transport,runtime} '*/NatsListenersConfiguration*') ;;
+    helm) own=("$engine"/{config,monitoring}) ;;
+    newest-jdk) own=("${server[@]}" "$app/test/java" {"$engine","$engine_tests"}/{transport,runtime,lane,auth} '*/broker/disk/*' '*/NatsListenersConfiguration*') ;;
     archives) own=("${server[@]}" "$app/assembly" nats-console/{build.xml,package-lock.json,vite.config.ts}) ;;
     launcher) own=("${server[@]}") ;;
     sample-script) own=(samples/{run,pom.xml,exactly-once/pom.xml,exactly-once/src/main}) ;;
@@ -62,12 +62,12 @@ inputs_of() {
     faults) own=("${server[@]}" nats-broker-bench/faults.sh "$bench/main/*/faults/*") ;;
     *) fail "the check '$1' has no inputs: name them in .ci/lib/external.sh" ;;
   esac
-  printf '%s\n' "${own[@]}" pom.xml # it has the versions of all libraries
+  printf '%s\n' "${own[@]}" .mvn pom.xml # that has the versions of all libraries
   if contains "$1" "${tags[@]}"; then
-    echo .ci/suite
+    printf '%s\n' .ci/suite .ci/lib/tests.sh
     sources_of_suite "$1" | sed 'p;s|/src/test/.*|/pom.xml|'
   elif contains "$1" "${suites[@]}"; then
-    tr ' ' '\n' <<<".ci/suite ${modules_of_suite[$1]}"
+    tr ' ' '\n' <<<".ci/suite .ci/lib/tests.sh ${modules_of_suite[$1]}"
   else
     echo ".ci/check-$1"
   fi
