@@ -260,6 +260,7 @@
                 <include>dev/natsbroker/spring/RefusedPublishContract*.class</include>
                 <include>dev/natsbroker/spring/ReservedPort.class</include>
                 <include>dev/natsbroker/spring/Wait*.class</include>
+                <include>dev/natsbroker/spring/release/*.class</include>
               </includes>
               <!-- Maven resolves the dependencies of tests even if it skips them. -->
               <skip>false</skip>

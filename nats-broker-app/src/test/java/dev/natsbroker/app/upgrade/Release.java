@@ -1,21 +1,38 @@
 package dev.natsbroker.app.upgrade;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Objects;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.FileSystemUtils;
 
 /** The launcher of a release: the one that a system property names, or one that is built from the history, once for each user. */
 record Release(String version, String commit) {
-    static final Release LAST = new Release("0.4.0", "3ae4452e371778819f307497d1d2cad97e4ad1e9");
+    static final Release LAST = readLast();
 
     private static final String LAUNCHER = "nats-server";
     private static final String APPLICATION = "nats-broker-app/target/server";
+
+    private static Release readLast() {
+        try {
+            List<String> lines = new ClassPathResource("releases.txt", Release.class)
+                    .getContentAsString(UTF_8)
+                    .lines()
+                    .toList();
+            String[] words = lines.get(lines.size() - 1).split(" ", 2);
+            return new Release(words[0], words[1]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** Skips the test if there is no way to get it. */
     Path launcher() throws IOException, InterruptedException {

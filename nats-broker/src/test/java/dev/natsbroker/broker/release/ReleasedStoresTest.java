@@ -23,13 +23,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stores that released servers have left, stopped or killed, open whole. {@link StoreRecorder} made them. */
 @Tag("full")
@@ -52,10 +55,7 @@ class ReleasedStoresTest {
         "0.2.0, SINGLE_KILLED",
         "0.3.0, SINGLE_STOPPED",
         "0.3.0, SINGLE_INDEXED_KILLED",
-        "0.3.0, SINGLE_ENCRYPTED_STOPPED",
-        "0.4.0, SINGLE_KILLED",
-        "0.4.0, SINGLE_ENCRYPTED_STOPPED",
-        "0.4.0, SINGLE_TAKEOVER_STOPPED"
+        "0.3.0, SINGLE_ENCRYPTED_STOPPED"
     })
     void shouldOpenTheStoreOfASingleServer(String release, StoreKind kind) throws Exception {
         openAndContinue(release, kind);
@@ -66,16 +66,28 @@ class ReleasedStoresTest {
         "0.2.0, CLUSTER_STOPPED",
         "0.2.0, CLUSTER_KILLED",
         "0.3.0, CLUSTER_KILLED",
-        "0.3.0, CLUSTER_ENCRYPTED_STOPPED",
-        "0.4.0, CLUSTER_STOPPED",
-        "0.4.0, CLUSTER_KILLED"
+        "0.3.0, CLUSTER_ENCRYPTED_STOPPED"
     })
     void shouldOpenTheStoresOfACluster(String release, StoreKind kind) throws Exception {
         openAndContinue(release, kind);
     }
 
+    static Stream<Arguments> recordedStores() {
+        return Releases.since("0.4.0").stream()
+                .flatMap(release -> StoreKind.recorded().stream().map(kind -> Arguments.of(release, kind)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordedStores")
+    void shouldOpenEachStoreOfALaterRelease(String release, StoreKind kind) throws Exception {
+        openAndContinue(release, kind);
+    }
+
     private void openAndContinue(String release, StoreKind kind) throws Exception {
         unzip(release + '/' + kind.fileName());
+        if (isAtLeast("0.5.0", release)) {
+            RecordedBlobs.assertThatEachServerHasBlobFiles(folder, kind);
+        }
         List<String> changed;
         try (StoreContents client = start(release, kind)) {
             assertThat(client.describe()).isEqualTo(Files.readAllLines(folder.resolve(StoreRecorder.CONTENTS)));
@@ -84,10 +96,15 @@ class ReleasedStoresTest {
                 new RecordedDeadLetters(client).assertThatWorkContinues(release);
                 new RecordedSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
             }
-            if (isAtLeast040(release)) {
+            if (isAtLeast("0.4.0", release)) {
                 new RecordedRedrives(client).assertThatWorkContinues();
                 new RecordedSources(client).assertThatWorkContinues();
                 new RecordedUserSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
+            }
+            if (isAtLeast("0.5.0", release)) {
+                new RecordedBlobs(client, kind).assertThatWorkContinues();
+                new RecordedProducers(client).assertThatWorkContinues();
+                new RecordedMisses(client).assertThatWorkContinues();
             }
             if (kind.isTakenOver()) {
                 new RecordedTakeover(client).assertThatWorkContinues(folder.resolve("S1"));
@@ -107,8 +124,8 @@ class ReleasedStoresTest {
         }
     }
 
-    private static boolean isAtLeast040(String release) {
-        return !List.of("0.2.0", "0.3.0").contains(release);
+    private static boolean isAtLeast(String first, String release) {
+        return Releases.since(first).contains(release);
     }
 
     private static void assertThatWorkContinues(StoreContents client) throws Exception {
@@ -136,7 +153,7 @@ class ReleasedStoresTest {
                     .map(server -> String.valueOf(server.clusterUri()))
                     .toList();
             String text = StoreContents.configuration(kind, "S" + i, folder.resolve("S" + i), routes)
-                    + (isAtLeast040(release) ? RecordedUserSessions.USERS : "");
+                    + (isAtLeast("0.4.0", release) ? RecordedUserSessions.USERS : "");
             BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                     .loadText(text, BrokerOptions.defaults())
                     .options();
@@ -161,7 +178,7 @@ class ReleasedStoresTest {
 
     private void unzip(String resource) throws IOException {
         try (ZipInputStream zip =
-                new ZipInputStream(Objects.requireNonNull(getClass().getResourceAsStream(resource)))) {
+                new ZipInputStream(Objects.requireNonNull(getClass().getResourceAsStream(resource), resource))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (entry.isDirectory()) {
                     Files.createDirectories(folder.resolve(entry.getName()));

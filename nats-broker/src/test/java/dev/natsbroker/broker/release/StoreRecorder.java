@@ -26,12 +26,15 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Has a release write the stores for {@link ReleasedStoresTest}. The arguments are its launcher, the folder for the ZIP files, and the
- * {@link StoreKind}s. Half of the work is followed by a restart, so that a killed server leaves both checkpoints and a journal. A takeover needs
+ * Has a release write the stores for {@link ReleasedStoresTest}. The arguments are its launcher and the folder for the ZIP files.
+ * Half of the work is followed by a restart, so that a killed server leaves both checkpoints and a journal. A takeover needs
  * {@code -Dtest.nats-server}.
  */
 final class StoreRecorder implements AutoCloseable {
     static final String CONTENTS = "contents.txt";
+
+    /** A change of leader would fail a publish, which cannot be repeated because the tests know each sequence. */
+    private static final String STEADY_LEADERS = " election_timeout: '5s', return_leaders: false,";
 
     private final Path launcher;
     private final StoreKind kind;
@@ -47,8 +50,8 @@ final class StoreRecorder implements AutoCloseable {
     }
 
     public static void main(String[] arguments) throws Exception {
-        for (String name : List.of(arguments).subList(2, arguments.length)) {
-            StoreKind kind = StoreKind.valueOf(name);
+        Files.createDirectories(Path.of(arguments[1]));
+        for (StoreKind kind : StoreKind.recorded()) {
             try (StoreRecorder recorder = new StoreRecorder(Path.of(arguments[0]), kind)) {
                 recorder.record(Path.of(arguments[1], kind.fileName()));
             }
@@ -73,6 +76,7 @@ final class StoreRecorder implements AutoCloseable {
             Files.write(stores.resolve(CONTENTS), client.describe());
         }
         stop(kind.isKilled());
+        RecordedBlobs.assertThatEachServerHasBlobFiles(stores, kind);
         zip(target);
     }
 
@@ -95,6 +99,9 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedDeadLetters(client).create(count);
         new RecordedRedrives(client).create(count);
         new RecordedSources(client).create(count);
+        new RecordedBlobs(client, kind).create(count);
+        new RecordedProducers(client).create(count);
+        new RecordedMisses(client).create(count);
     }
 
     private void work(StoreContents client, int half) throws Exception {
@@ -102,6 +109,9 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedDeadLetters(client).write(half);
         new RecordedRedrives(client).write(half);
         new RecordedSources(client).write(half);
+        new RecordedBlobs(client, kind).write(half);
+        new RecordedProducers(client).write(half);
+        new RecordedMisses(client).write(half);
         int mqttPort = URI.create(listening("S1", "MQTT clients")).getPort();
         new RecordedSessions(mqttPort).write(half);
         new RecordedUserSessions(mqttPort).write(half);
@@ -154,9 +164,12 @@ final class StoreRecorder implements AutoCloseable {
             String name = "S" + i;
             Path file = Files.writeString(
                     folder.resolve(name + ".conf"),
-                    StoreContents.configuration(kind, name, stores.resolve(name), routes) + RecordedUserSessions.USERS);
+                    StoreContents.configuration(kind, name, stores.resolve(name), routes)
+                                    .replace("jetstream {", "jetstream {" + (count > 1 ? STEADY_LEADERS : ""))
+                            + RecordedUserSessions.USERS);
             ProcessBuilder server = new ProcessBuilder(program.toString(), "-c", file.toString());
-            server.environment().put("NATS_SERVER_JAVA_OPTS", kind.hasIndexesOnDisk() ? RecordedIndexes.HEAP : "");
+            String heap = kind.hasIndexesOnDisk() ? RecordedIndexes.HEAP : "";
+            server.environment().put("NATS_SERVER_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + heap);
             servers.add(server.redirectErrorStream(true)
                     .redirectOutput(folder.resolve(name + ".log").toFile())
                     .start());

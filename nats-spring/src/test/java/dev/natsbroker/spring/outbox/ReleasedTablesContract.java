@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.outbox.RecordedOutbox.Published;
+import dev.natsbroker.spring.release.Releases;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.MessageInfo;
@@ -30,7 +31,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /** The tables and rows that a release has left in a database go on working as they are. {@link TableRecorder} made them. */
 abstract class ReleasedTablesContract extends OutboxFixture {
-    static final List<String> RELEASES = List.of("0.4.0");
+    static final List<String> RELEASES = Releases.since("0.4.0");
 
     @RegisterExtension
     static final BrokerFixture source = BrokerFixture.inVirtualTime();
