@@ -20,7 +20,9 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -104,6 +106,28 @@ class ReleasedProgramsTest {
                         entry("second session accepted", false),
                         entry("accepted after a reload", true),
                         entry("rejected out of range", true));
+    }
+
+    /** A release that has added nothing to the API has no program. */
+    static Stream<Arguments> laterPrograms() {
+        return Releases.since("0.5.0").stream()
+                .filter(release -> ReleasedProgramsTest.class.getResource(release + "/Program.java") != null)
+                .flatMap(release -> Stream.of(Arguments.of(release, false), Arguments.of(release, true)));
+    }
+
+    @ParameterizedTest(name = "written for {0}, compiled again: {1}")
+    @MethodSource("laterPrograms")
+    void shouldMeetEachExpectationOfALaterProgram(String release, boolean compiledAgain) throws Exception {
+        // given
+        Path classes = compile(release, compiledAgain ? CLASS_PATH : classPathOf(release));
+
+        // when
+        Map<String, Object> seen = run(classes);
+
+        // then
+        assertThat(seen)
+                .isNotEmpty()
+                .allSatisfy((expectation, isMet) -> assertThat(isMet).as(expectation).isEqualTo(true));
     }
 
     /** The released API in place of this module's folders of classes. */
