@@ -18,6 +18,7 @@ import io.nats.client.Subscription;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -37,8 +38,10 @@ abstract class ReleasedTablesContract extends OutboxFixture {
     static final BrokerFixture source = BrokerFixture.inVirtualTime();
 
     private String script;
+    private boolean hasKeysInHeaders;
 
     private void load(String release) throws Exception {
+        hasKeysInHeaders = Releases.since("0.5.0").contains(release);
         script = read("release/" + release + '/'
                 + TableRecorder.fileName(database.tables().dialect()));
         operator.execute("DROP TABLE nats_outbox, nats_outbox_lease, nats_inbox");
@@ -181,7 +184,11 @@ abstract class ReleasedTablesContract extends OutboxFixture {
     private void assertThatItIsUnchanged(MessageInfo sent, Published published) {
         assertThat(sent.getSubject()).isEqualTo(published.subject());
         assertThat(Objects.requireNonNullElse(sent.getData(), new byte[0])).isEqualTo(published.payload());
-        assertThat(sent.getHeaders()).isEqualTo(new Headers(published.headers()).put("Nats-Msg-Id", idOf(published)));
+        Headers expected = new Headers(published.headers()).put("Nats-Msg-Id", idOf(published));
+        if (hasKeysInHeaders && published.key() != null) {
+            expected.put("Nats-Msg-Key", URLEncoder.encode(published.key(), UTF_8).replace("+", "%20"));
+        }
+        assertThat(sent.getHeaders()).isEqualTo(expected);
     }
 
     /** The release has generated most ids, so they are read from its row. */
