@@ -108,7 +108,6 @@ public final class JetStreamKeys {
             .fixed("StreamMaxBufferedSize")
             .doc("maximum bytes queued for a stream");
 
-    /** The default is also the minimum: a leader of release 0.3.0 assumes that its followers wait this long. */
     public static final Option<Duration> ELECTION_TIMEOUT = BLOCK.duration(Duration.ofSeconds(1), "election_timeout")
             .range(JetStreamKeys::problemOfElectionTimeout)
             .fixed("JetStreamElectionTimeout")

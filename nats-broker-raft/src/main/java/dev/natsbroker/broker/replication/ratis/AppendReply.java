@@ -43,7 +43,6 @@ record AppendReply(
                 .array();
     }
 
-    /** Releases before 0.4.0 have the default lease: they do not send it, and ignore it when they receive it. */
     static AppendReply read(ByteBuffer bytes) {
         return new AppendReply(
                 bytes.getLong(),
@@ -53,6 +52,6 @@ record AppendReply(
                 bytes.getLong(),
                 bytes.getLong(),
                 bytes.getLong(),
-                bytes.hasRemaining() ? bytes.getLong() : Tuning.DEFAULT.leaseNanos());
+                bytes.getLong());
     }
 }

@@ -49,14 +49,4 @@ class AppendBytesTest {
         assertThat(answer.toBytes()).isEqualTo(pinned.array());
         assertThat(AppendReply.read(pinned)).isEqualTo(answer);
     }
-
-    @Test
-    void shouldTakeTheDefaultLeaseForAnAnswerOfAnEarlierRelease() {
-        ByteBuffer pinned = bytes("""
-                0000000000000008 0000000000000002 0000000000000009 01
-                0000000000000007 0000000000000005 0000000000000003
-                """);
-
-        assertThat(AppendReply.read(pinned)).isEqualTo(new AppendReply(8, 2, 9, true, 7, 5, 3, 600_000_000));
-    }
 }

@@ -97,12 +97,6 @@ record ClusterContext(
         clusterClock().after(delay, control(), task);
     }
 
-    /** A server that was last known to run a release before 0.4.0, or null. Callable from any thread. */
-    @Nullable
-    String olderServer() {
-        return catalog.olderServer(livePeers());
-    }
-
     /** Holds the directories of the groups. */
     Path directory() {
         return hosting.directory().resolve(bootstrapRecord.id());

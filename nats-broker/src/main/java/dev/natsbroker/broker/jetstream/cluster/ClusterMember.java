@@ -96,9 +96,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     void start() {
-        cluster.hosting()
-                .findOlderServersBy(
-                        cluster::olderServer, () -> cluster.catalog().producerSupport(cluster.livePeers()));
+        cluster.hosting().findProducerSupportBy(() -> cluster.catalog().producerSupport(cluster.livePeers()));
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(Reconciler.ADOPT, new StreamDecisions(meta)::adopt);
         new MoveCalls(cluster, streamOwners, groups, this::reviewStream).start(new MoveDecisions(meta));

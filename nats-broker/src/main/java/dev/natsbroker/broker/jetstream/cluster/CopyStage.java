@@ -168,8 +168,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
                 && stream.assignment().isReplicated()
                 && move.target().isReplicated()
                 && !stayingServers().isEmpty()
-                && areNewServersOnline()
-                && cluster.olderServer() == null;
+                && areNewServersOnline();
     }
 
     private CompletableFuture<StoreExports.Survey> survey() {

@@ -270,14 +270,13 @@ final class Handovers {
         keys.stream().filter(key -> !expectsSuccessor(key)).forEach(this::end);
     }
 
-    /** Thread-safe. A release before 0.4.0 would not ask for the publishes. */
+    /** Thread-safe. */
     private boolean expectsSuccessor(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         return !isClosed
                 && stream != null
                 && (stream.assignment().isReplicated() || stream.move() != null || !isOnlyHere(stream))
-                && cluster.engine().account(key.account()) != null
-                && cluster.olderServer() == null;
+                && cluster.engine().account(key.account()) != null;
     }
 
     private boolean isOnlyHere(StreamRecord stream) {

@@ -18,7 +18,7 @@ record RequestDrain(ClusterContext cluster) {
         cluster.answer(ECHO, CompletableFuture::completedFuture);
     }
 
-    /** Never fails: an older server's rejection has made the same round trip. */
+    /** Never fails. */
     CompletableFuture<Void> await() {
         CompletableFuture<?> echoes = CompletableFuture.allOf(cluster.livePeers().online().keySet().stream()
                 .map(server -> cluster.ask(server, ECHO, true).exceptionally(failure -> false))

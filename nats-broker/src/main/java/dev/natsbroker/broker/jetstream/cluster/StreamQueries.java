@@ -68,7 +68,6 @@ public final class StreamQueries {
 
     private static final Call<StreamKey, Boolean> BROKEN = new Call<>("broken", StreamKey.class, Boolean.class);
 
-    /** Release 0.3.0 has a call named {@code redrive}. Either release finds the other unavailable, and waits for its upgrade. */
     private static final Call<Offers, Outcomes> OFFER = new Call<>("redrive-offer", Offers.class, Outcomes.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

@@ -144,7 +144,6 @@ final class DeadLetterWriter {
     /** A failed message is among the oldest of its stream, which a limit removes next. */
     private void keep(long sequence) {
         if (context.state.kept(sequence) == null
-                && context.host.olderServer() == null
                 && context.store.read(sequence, message)
                 && context.mayKeep((long) message.subjectLength() + message.headersLength() + message.payloadLength())
                 && KeptMessage.isValidSubject(DeadLetter.subjectOf(message))) {

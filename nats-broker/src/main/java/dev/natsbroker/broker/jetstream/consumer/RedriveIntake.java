@@ -87,10 +87,6 @@ final class RedriveIntake {
         if (letter.sequence() == 0 || letter.sequence() > context.stream.committed()) {
             return skipped("is on a stream that has never had message " + letter.sequence());
         }
-        String older = context.host.olderServer();
-        if (older != null) {
-            return waiting("cannot store it until server " + older + " is upgraded to 0.4.0 or later, or removed");
-        }
         long next = context.cursor.hasList()
                 ? context.cursor.position()
                 : context.store.nextMatching(context.filter(), context.cursor.position());

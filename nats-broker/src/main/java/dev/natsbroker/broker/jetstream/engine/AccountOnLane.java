@@ -35,14 +35,12 @@ final class AccountOnLane implements StreamHost {
      * @param count the configured number of replicas, which selects the account's tier
      * @param storage the storage on this server
      * @param servers the servers that hold the stream
-     * @param olderServer see {@link StreamHost#olderServer}
      * @param producerSupport see {@link StreamHost#producerSupport}
      */
     record Replicas(
             int count,
             StreamStorage storage,
             Supplier<@Nullable ClusterInfo> servers,
-            Supplier<@Nullable String> olderServer,
             Supplier<ProducerSupport> producerSupport) {}
 
     private static final byte[] SID = {'0'};
@@ -245,11 +243,6 @@ final class AccountOnLane implements StreamHost {
     @Override
     public KeptMemory keptMemory() {
         return resources.keptMemory();
-    }
-
-    @Override
-    public @Nullable String olderServer() {
-        return replicas.olderServer.get();
     }
 
     @Override

@@ -66,7 +66,6 @@ final class LaneStores implements StreamStores {
     /** The copies of streams in local journals. A stream of a standalone server has none before it is first stopped. */
     private final Map<StreamStorage, StreamReplica> copies = new ConcurrentHashMap<>();
 
-    private volatile Supplier<@Nullable String> olderServer = () -> null;
     private volatile Supplier<ProducerSupport> producerSupport = () -> ProducerSupport.COMPLETE;
     private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
 
@@ -94,8 +93,7 @@ final class LaneStores implements StreamStores {
         handovers = coordinators;
     }
 
-    void findOlderServersBy(Supplier<@Nullable String> finder, Supplier<ProducerSupport> support) {
-        olderServer = finder;
+    void findProducerSupportBy(Supplier<ProducerSupport> support) {
         producerSupport = support;
     }
 
@@ -205,7 +203,7 @@ final class LaneStores implements StreamStores {
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
         AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(
-                config.numReplicas(), storage, cluster, () -> olderServer.get(), () -> producerSupport.get());
+                config.numReplicas(), storage, cluster, () -> producerSupport.get());
         return new AccountOnLane(setup, account.core(), account.resources(), heap, storageWatch, replicas);
     }
 

@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The engine's services for a cluster: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
 public final class StreamHosting {
@@ -66,9 +65,9 @@ public final class StreamHosting {
         return directory;
     }
 
-    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer} and {@code producerSupport}, on any thread. */
-    public void findOlderServersBy(Supplier<@Nullable String> finder, Supplier<ProducerSupport> support) {
-        stores.findOlderServersBy(finder, support);
+    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#producerSupport}, on any thread. */
+    public void findProducerSupportBy(Supplier<ProducerSupport> support) {
+        stores.findProducerSupportBy(support);
     }
 
     /** Sets what creates the coordinator for each start of a stream of the cluster, on the stream's lane. */

@@ -53,11 +53,6 @@ public final class Catalog {
                 .collect(Collectors.toSet());
     }
 
-    /** A server that was last known to run a release before 0.4.0, or null. */
-    public @Nullable String olderServer(LivePeers livePeers) {
-        return OlderServers.keepingNoMessages(livePeers, servers.values());
-    }
-
     /** Whether a server that is online runs a release before 0.5.0, which records no homes or rebalances, and takes over no API requests. */
     public boolean hasServerWithoutHomes(LivePeers livePeers) {
         return OlderServers.anyOnlineKeepsNoProducers(livePeers);

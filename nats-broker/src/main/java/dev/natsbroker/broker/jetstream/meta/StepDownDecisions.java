@@ -64,11 +64,7 @@ public record StepDownDecisions(MetaContext meta) {
             }
             changeHome(group, request.server, change);
             StreamRecord stream = siblings.stream();
-            // The export of an older server does not tell whether a former copy may hold erased messages.
-            Assignment target = meta.catalog().olderServer(meta.livePeers()) == null
-                    ? stream.assignment().continuedAs(change.revision(), group.id())
-                    : new Assignment(
-                            change.revision(), group.id(), stream.assignment().servers());
+            Assignment target = stream.assignment().continuedAs(change.revision(), group.id());
             change.streams()
                     .add(stream.moving(Move.inPlaceTo(target, meta.clock().now(), stream.config())));
         });

@@ -50,11 +50,10 @@ final class StreamSubscriptions {
         return subjects.listening();
     }
 
-    /** Where all servers take part in a {@link PublishHandover}, they keep sending publishes during a leadership transfer. */
+    /** The other servers keep sending publishes during a leadership transfer, for the {@link PublishHandover}. */
     private Subscription subscribe(String subject) {
         StreamHost host = context.host();
-        LaneReceiver share = host.withinShare(receiver);
-        return host.olderServer() == null ? host.subscribe(subject, null, share) : host.serve(subject, null, share);
+        return host.subscribe(subject, null, host.withinShare(receiver));
     }
 
     /** Starts serving Direct Get for the origin, now that the mirror has caught up. */

@@ -4,10 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.BrokerVersion;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,22 +26,10 @@ class ReleaseNumberTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false,false,true", "true,false,true", "true,true,false"})
-    void shouldWaitForAnOfflineServerOnlyIfItRanAReleaseBefore4(
-            boolean importsStores, boolean keepsMessages, boolean waits) {
-        ServerProfile stored = new ServerProfile("store", "C", List.of(), 1, 1, importsStores, keepsMessages, false);
-        LivePeers nobody = new LivePeers(new ClusterClock() {
-            @Override
-            public long nanoTime() {
-                return 0;
-            }
+    @CsvSource({"false,false,2", "true,false,3", "true,true,4"})
+    void shouldTellAReleaseThatSendsNoNumberByItsProfile(boolean importsStores, boolean keepsMessages, int number) {
+        ServerProfile profile = new ServerProfile("store", "C", List.of(), 1, 1, importsStores, keepsMessages, false);
 
-            @Override
-            public void after(Duration delay, Executor owner, Runnable task) {}
-        });
-
-        String older = OlderServers.keepingNoMessages(nobody, List.of(new ServerRecord("a", stored)));
-
-        assertThat(older).isEqualTo(waits ? "a" : null);
+        assertThat(ReleaseNumber.of(profile)).isEqualTo(new ReleaseNumber(number));
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import java.time.Duration;
 
 /** The heartbeats of a server of an earlier release, which reach every server that is not cut off. */
@@ -10,7 +11,7 @@ final class OldServer {
 
     static final String RELEASE_2 = """
             {"profile":{"store":"1","cluster":"C","tags":[]},"backs":"","leads":{},"presence":"STAYING"}""";
-    static final String RELEASE_3 = RELEASE_2.replace("[]}", "[],\"importsStores\":true},\"replicas\":{}");
+    private static final String RELEASE_3 = RELEASE_2.replace("[]}", "[],\"importsStores\":true},\"replicas\":{}");
     static final String RELEASE_4 = RELEASE_3.replace("true", "true,\"keepsMessages\":true");
 
     private final World world;
@@ -27,6 +28,20 @@ final class OldServer {
         OldServer server = new OldServer(world, name, heartbeat);
         server.beat();
         return server;
+    }
+
+    static OldServer start(World world, String name, ReleaseNumber release) {
+        return start(world, name, heartbeatOf(release));
+    }
+
+    /** Releases up to 0.4.0 send no number. */
+    private static String heartbeatOf(ReleaseNumber release) {
+        return switch (release.number()) {
+            case 2 -> RELEASE_2;
+            case 3 -> RELEASE_3;
+            case 4 -> RELEASE_4;
+            default -> RELEASE_4.replace("true}", "true,\"keepsProducers\":true},\"release\":" + release.number());
+        };
     }
 
     private void beat() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
+import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.Test;
 class TooOldServerTest {
 
     private static final Duration LONG = Duration.ofMinutes(2);
+    private static final ReleaseNumber PREVIOUS = new ReleaseNumber(ReleaseNumber.OWN.number() - 1);
+    private static final ReleaseNumber OUTDATED = new ReleaseNumber(ReleaseNumber.OWN.number() - 2);
+    private static final ReleaseNumber REFUSED = new ReleaseNumber(ReleaseNumber.OWN.number() - 3);
 
     private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3));
     private final World world = cluster.world;
@@ -51,17 +55,17 @@ class TooOldServerTest {
     }
 
     @Test
-    void shouldRefuseAServerOfRelease2AndSayHowToGoOn() {
+    void shouldRefuseAServerThreeReleasesBehindAndSayHowToGoOn() {
         cluster.found();
 
-        OldServer.start(world, "old", OldServer.RELEASE_2);
+        OldServer.start(world, "old", REFUSED);
         world.runFor(LONG);
 
-        String text = "server 'old' runs release 0.2, which is too old";
+        String text = "server 'old' runs release " + REFUSED + ", which is too old";
         assertThat(linesOf("S1", text))
                 .singleElement()
                 .asString()
-                .contains("ERROR", "only with release 0.4", "Stop all servers and start all", "release by release");
+                .contains("ERROR", "only with release " + PREVIOUS, "Stop all servers and start all", "release by release");
         assertThat(healthOf("S1")).singleElement().asString().contains(text);
         assertThat(onlineAt("S1")).containsExactly("S1", "S2", "S3");
     }
@@ -73,7 +77,7 @@ class TooOldServerTest {
         publish(1, 3);
         SimulatedServer stopped = world.servers.get("S3");
         stopped.kill();
-        OldServer old = OldServer.start(world, "S3", OldServer.RELEASE_2);
+        OldServer old = OldServer.start(world, "S3", REFUSED);
         world.runFor(Duration.ofSeconds(10));
         publish(4, 6);
 
@@ -89,7 +93,7 @@ class TooOldServerTest {
     @Test
     void shouldBeHealthyAgainWhenTheRefusedServerHasStopped() {
         cluster.found();
-        OldServer old = OldServer.start(world, "old", OldServer.RELEASE_2);
+        OldServer old = OldServer.start(world, "old", REFUSED);
         world.runFor(Duration.ofSeconds(5));
 
         old.kill();
@@ -103,7 +107,7 @@ class TooOldServerTest {
     void shouldBootstrapNoClusterBesideARefusedServer() {
         List.of("S1", "S2", "S3").forEach(name -> cluster.start(name, new SimulatedDisk(1)));
         world.runFor(Duration.ofMillis(100)); // they listen, and their quiet period has not ended
-        OldServer.start(world, "old", OldServer.RELEASE_2);
+        OldServer.start(world, "old", REFUSED);
 
         world.runFor(Duration.ofSeconds(20));
 
@@ -112,13 +116,13 @@ class TooOldServerTest {
     }
 
     @Test
-    void shouldOnlyWarnOfAServerOfRelease3() {
+    void shouldOnlyWarnOfAServerTwoReleasesBehind() {
         cluster.found();
 
-        OldServer.start(world, "old", OldServer.RELEASE_3);
+        OldServer.start(world, "old", OUTDATED);
         world.runFor(LONG);
 
-        assertThat(linesOf("S1", "server 'old' runs release 0.3"))
+        assertThat(linesOf("S1", "server 'old' runs release " + OUTDATED))
                 .singleElement()
                 .asString()
                 .contains("WARN");
@@ -133,7 +137,7 @@ class TooOldServerTest {
     void shouldSayNothingOfThePreviousRelease() {
         cluster.found();
 
-        OldServer.start(world, "previous", OldServer.RELEASE_4);
+        OldServer.start(world, "previous", PREVIOUS);
         world.runFor(Duration.ofSeconds(5));
 
         assertThat(linesOf("S1", "too old")).isEmpty();
@@ -143,8 +147,8 @@ class TooOldServerTest {
     @Test
     void shouldLeaveOutThePreviousReleaseWhileItMayReplicateWithARefusedServer() {
         cluster.found();
-        OldServer.start(world, "previous", OldServer.RELEASE_4);
-        OldServer old = OldServer.start(world, "old", OldServer.RELEASE_2);
+        OldServer.start(world, "previous", PREVIOUS);
+        OldServer old = OldServer.start(world, "old", REFUSED);
         world.runFor(Duration.ofSeconds(5));
         assertThat(onlineAt("S1")).containsExactly("S1", "S2", "S3");
 

@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterChecksTest {
 
     @ParameterizedTest
-    @CsvSource({"2, PROBLEM", "3, WARNING"})
-    void shouldFindAServerThatIsTooOldAndNotCallItDown(int release, FindingSeverity severity) {
+    @CsvSource({"3, PROBLEM", "2, WARNING"})
+    void shouldFindAServerThatIsTooOldAndNotCallItDown(int releasesBehind, FindingSeverity severity) {
+        int release = ReleaseNumber.OWN.number() - releasesBehind;
         try (MonitoredBroker broker = MonitoredBroker.start()) {
             Inspection inspection = new Inspection(broker.view(), "");
             ClusterFigures cluster =

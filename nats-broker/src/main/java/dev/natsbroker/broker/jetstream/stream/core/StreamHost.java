@@ -125,11 +125,6 @@ public interface StreamHost {
         return new KeptMemory();
     }
 
-    /** A server of the cluster that runs a release before 0.4.0, and so cannot read a consumer's kept messages; null if there is none. */
-    default @Nullable String olderServer() {
-        return null;
-    }
-
     /** Whether the servers of the cluster remember producers. */
     default ProducerSupport producerSupport() {
         return ProducerSupport.COMPLETE;
