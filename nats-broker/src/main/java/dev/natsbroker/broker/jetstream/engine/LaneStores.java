@@ -53,6 +53,10 @@ final class LaneStores implements StreamStores {
     /** The cluster info of a stream on a standalone server. */
     static final Supplier<@Nullable ClusterInfo> NO_CLUSTER = () -> null;
 
+    /** An order that a simulation can repeat, unlike that of identity hashes. */
+    private static final Comparator<StreamReplica> BY_NAME =
+            Comparator.comparing(StreamReplica::account).thenComparing(StreamReplica::name);
+
     private final JetStreamSetup setup;
     private final List<LaneResources> lanes;
     private final StoreRoot root;
@@ -257,7 +261,10 @@ final class LaneStores implements StreamStores {
 
     /** The stopped streams on {@code lane}. */
     List<StreamReplica> stoppedOn(LaneResources lane) {
-        return stopped.stream().filter(copy -> copy.storage().lane() == lane).toList();
+        return stopped.stream()
+                .filter(copy -> copy.storage().lane() == lane)
+                .sorted(BY_NAME)
+                .toList();
     }
 
     /** Records the copy that has {@code storage} now, or with null that there is none. */
@@ -297,6 +304,7 @@ final class LaneStores implements StreamStores {
         }
         return journaledOn(lane).stream()
                 .map(storage -> copyOf(storage, entries.get(storage)))
+                .sorted(BY_NAME)
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,6 +107,7 @@ final class StreamActivation {
     CompletableFuture<Void> restart(JetStreamAccount account) {
         List<StreamReplica> copies = stores.stopped().stream()
                 .filter(copy -> copy.account().equals(account.name()))
+                .sorted(Comparator.comparing(StreamReplica::name))
                 .toList();
         return CompletableFuture.allOf(copies.stream()
                 .map(copy -> logFailure(start(copy, account), "start", account, copy.name()))

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -301,7 +302,7 @@ final class LaneRecovery {
     /** Replays the blocks that were found, in order. */
     void replay(BlockReader.EntryTarget target, LongFunction<? extends @Nullable JournaledAsset> assets)
             throws IOException {
-        Set<JournaledAsset> active = new HashSet<>();
+        Set<JournaledAsset> active = new LinkedHashSet<>();
         BlockReader.EntryTarget noting = (number, type, bytes, offset, length, position) -> {
             JournaledAsset asset = lostPieces.isEmpty() ? null : assets.apply(number);
             if (asset != null) {

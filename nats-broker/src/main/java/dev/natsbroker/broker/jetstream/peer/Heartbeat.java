@@ -55,7 +55,7 @@ public record Heartbeat(
         Objects.requireNonNull(profile);
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
-        leads = Map.copyOf(leads);
+        leads = Codec.sortedCopy(leads);
         // Version 0.2.0 sends neither, and its heartbeat has to be read to report it.
         replicas = Objects.requireNonNullElse(replicas, Map.of());
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);

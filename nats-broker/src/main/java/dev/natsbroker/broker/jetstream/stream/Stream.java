@@ -30,6 +30,7 @@ import dev.natsbroker.broker.jetstream.stream.origin.StreamOrigins;
 import dev.natsbroker.broker.jetstream.stream.schedule.ScheduledMessages;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Stream {
     private final Instant created;
+    private final int hash;
     private final StreamContext context;
     private final StreamListeners listeners = new StreamListeners();
     private final ReadyFilters filters = new ReadyFilters();
@@ -78,6 +80,7 @@ public final class Stream {
             StreamStore store,
             BatchQuota quota) {
         this.created = created;
+        this.hash = Objects.hash(host.account(), config.name(), created);
         this.context = new StreamContext(services, host, config, store);
         this.held = new HeldWork(services.lane());
         this.times = new MessageTimes(context);
@@ -106,6 +109,17 @@ public final class Stream {
         this.operations =
                 new StreamOperations(context, commit, usage, purges, listeners, subscriptions, filters, this::update);
         store.onRemoval(new Removals());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
+    /** Thread-safe. Not the identity hash, with which a lane would visit its streams in another order each time that a simulation runs. */
+    @Override
+    public int hashCode() {
+        return hash;
     }
 
     // Expiry and schedules are effects of a message and also produce messages, so they are built before the ingest.
