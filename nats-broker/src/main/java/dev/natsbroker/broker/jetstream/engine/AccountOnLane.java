@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One account as the streams of one lane see it. Owned by the lane. */
@@ -243,6 +244,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public KeptMemory keptMemory() {
         return resources.keptMemory();
+    }
+
+    @Override
+    public RandomGenerator secrets() {
+        return setup.storage().secrets();
     }
 
     @Override

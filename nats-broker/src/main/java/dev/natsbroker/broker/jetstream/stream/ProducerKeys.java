@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.stream.message.Stamp;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.Timers;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * secret and the producer's reply subject, so a tag is checked without any state. Owned by the lane.
  */
 final class ProducerKeys {
-    private static final SecureRandom SECRETS = new SecureRandom();
     private static final long TAG_MASK = (1L << 48) - 1;
     private static final int SUBJECTS_BYTES_MAX = 4 << 10;
     private static final long IDLE_NANOS = TimeUnit.DAYS.toNanos(1);
@@ -68,7 +66,7 @@ final class ProducerKeys {
 
     private void createSecret() {
         byte[] secret = new byte[ProducerTable.SECRET_BYTES];
-        SECRETS.nextBytes(secret);
+        context.host().secrets().nextBytes(secret);
         textLength = 0;
         table.reset(secret);
         start();

@@ -21,14 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One server that is killed, or loses power, between any two steps of its threads, and may stay down for seconds. */
-final class CrashingServer implements FaultyServers {
+public final class CrashingServer implements FaultyServers {
     private static final EngineLife.Shape SHAPE = new EngineLife.Shape(
             2,
             true,
             new JournalOptions(1 << 13, 2048, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
             new FileStoreOptions(4096, 1024, 1 << 16, 2, IndexSizes.TINY));
 
-    final Random random;
+    public final Random random;
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private final Map<String, Consumer<Answer>> inboxes = new HashMap<>();
@@ -36,7 +36,7 @@ final class CrashingServer implements FaultyServers {
     private final EngineLife.Shape shape;
     private EngineLife server;
 
-    CrashingServer(long seed, boolean isEncrypted) throws IOException {
+    public CrashingServer(long seed, boolean isEncrypted) throws IOException {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.shape = SHAPE.encrypted(isEncrypted);
         SimulatedDisk disk = new SimulatedDisk(seed);
@@ -123,7 +123,7 @@ final class CrashingServer implements FaultyServers {
         server = start(server.disk.image(false));
     }
 
-    void stop() {
+    public void stop() {
         assertThat(server.troubles).isEmpty();
         server.stop();
     }

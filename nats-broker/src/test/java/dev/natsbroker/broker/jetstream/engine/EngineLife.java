@@ -34,8 +34,8 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
-import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,7 +165,7 @@ final class EngineLife implements AutoCloseable {
                 random,
                 new CollectingLog(),
                 disk,
-                new StorageParts(shape.journal(), shape.files(), lane -> sync, runner(), logs, () -> {}),
+                new StorageParts(shape.journal(), shape.files(), lane -> sync, runner(), logs, new Random(~seed), () -> {}),
                 () -> null);
         this.ofControl = publishers.get(shape.lanes());
         listenTo("_R.>");
@@ -212,11 +212,13 @@ final class EngineLife implements AutoCloseable {
         }
         byte[] bytes = message.buffer();
         int body = message.bodyOffset();
-        client.accept(new Heard(
+        Heard heard = new Heard(
                 text(message.shownBuffer(), message.shownOffset(), message.shownLength()),
                 message.hasReply() ? text(bytes, message.replyOffset(), message.replyLength()) : null,
                 text(bytes, body, message.headersLength()),
-                text(bytes, body + message.headersLength(), message.bodyLength() - message.headersLength())));
+                text(bytes, body + message.headersLength(), message.bodyLength() - message.headersLength()));
+        SimulationTrace.print(clock.nanoTime(), heard, "after disk operation", disk.operations());
+        client.accept(heard);
     }
 
     /** Starts the engine up to where it serves. */
@@ -313,6 +315,7 @@ final class EngineLife implements AutoCloseable {
     }
 
     void publish(String subject, @Nullable String reply, String headers, byte[] payload) {
+        SimulationTrace.print(clock.nanoTime(), "client:", subject, reply, headers, payload);
         OutboundMessage message = new OutboundMessage();
         message.to(bytes(subject));
         if (reply != null) {
@@ -439,6 +442,7 @@ final class EngineLife implements AutoCloseable {
     private final class CollectingLog implements ServerLog {
         @Override
         public void write(Level level, String text) {
+            SimulationTrace.print(clock.nanoTime(), level, text);
             log.add(level + " " + text);
             if ((level == Level.ERROR || level == Level.FATAL) && !disk.isImageTaken()) {
                 troubles.add(text);

@@ -161,6 +161,7 @@ final class AdversarialGroup {
         committed.add(new Entry(term, block));
         from.stored.last = last();
         committedAt = world.nanoTime();
+        world.trace(from.server.name, "commits in term", term, "index", last());
         able.forEach(other -> other.stored.last = last());
         return true;
     }
@@ -273,6 +274,7 @@ final class AdversarialGroup {
 
         @Override
         public void propose(long itsTerm, byte[] block) {
+            world.trace(server.name, "proposes in term", itsTerm, block);
             if (leader == this && itsTerm == term && server.isAlive()) {
                 proposed.add(block);
                 offered.offer(last() + proposed.size(), block);
@@ -388,7 +390,7 @@ final class AdversarialGroup {
                     hearsOfCommits && asked > stored.last ? last() : known,
                     stored.last < 0 || unadmitted.contains(server.name)
                             ? Set.of()
-                            : Set.copyOf(voters), // a member learns them from its log
+                            : new TreeSet<>(voters), // a member learns them from its log
                     followers,
                     null,
                     new GroupStatus.Stored(stored.forgotten + 1, new LogPosition(0, stored.last), 0, ""));

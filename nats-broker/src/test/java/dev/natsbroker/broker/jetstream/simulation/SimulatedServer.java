@@ -207,6 +207,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .forEach(this::route);
         MessageSink replies = (message, subscription, batch) -> {
             if (isAlive()) {
+                trace("answers", message);
                 client.accept(message);
             }
             return true;
@@ -261,6 +262,19 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         Arrays.copyOfRange(bytes, payload, body + message.bodyLength()));
     }
 
+    private void trace(String event, Message message) {
+        world.trace(
+                name,
+                event,
+                part(message.subjectBuffer(), message.subjectOffset(), message.subjectLength()),
+                part(message.buffer(), message.replyOffset(), message.replyLength()),
+                part(message.buffer(), message.bodyOffset(), message.bodyLength()));
+    }
+
+    private static byte[] part(byte[] bytes, int offset, int length) {
+        return Arrays.copyOfRange(bytes, offset, offset + length);
+    }
+
     private StorageParts storage() {
         SimulatedThread thread = new SimulatedThread(world, this);
         SyncExecutor sync = new SyncExecutor() {
@@ -288,6 +302,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 lane -> sync,
                 background,
                 UnaryOperator.identity(),
+                world.secrets,
                 () -> {});
     }
 
@@ -396,6 +411,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     }
 
     void publish(OutboundMessage message, MessageSource source) {
+        trace("gets", message.view());
         isReceiving = true;
         ofClient.publish(message.view(), ofClient.cacheOf(account), source);
         isReceiving = false;
@@ -405,6 +421,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     @Override
     public void send(String server, String topic, List<ByteBuffer> parts) {
         byte[] message = Parts.join(parts);
+        world.trace(name, "sends", server, topic, message);
         SimulatedServer other = world.servers.get(server);
         boolean isCall = topic.startsWith("calls");
         sentCalls += isCall ? 1 : 0;

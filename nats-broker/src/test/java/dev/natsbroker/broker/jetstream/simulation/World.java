@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.blob.BlobOptions;
 import dev.natsbroker.broker.jetstream.blob.BlobSizes;
+import dev.natsbroker.broker.jetstream.engine.SimulationTrace;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
@@ -29,6 +30,7 @@ final class World implements ClusterClock {
     private record Event(long atNanos, long number, Runnable task) {}
 
     final Random random;
+    final Random secrets;
     final Map<String, SimulatedServer> servers = new TreeMap<>();
     /** These servers reach each other, and no others. */
     final Set<String> cutOff = new TreeSet<>();
@@ -75,8 +77,9 @@ final class World implements ClusterClock {
 
     World(long seed) {
         this.blobs = BlobSizes.ofSeed(seed);
-        this.indexes = seed % 2 == 0 ? IndexSizes.TINY : DiskIndexOptions.DEFAULT;
+        this.indexes = seed % 2 == 0 ? IndexSizes.TINY : IndexSizes.LARGE;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+        this.secrets = new Random(seed);
     }
 
     @Override
@@ -126,7 +129,12 @@ final class World implements ClusterClock {
         return List.copyOf(several).get(random.nextInt(several.size()));
     }
 
+    void trace(Object... parts) {
+        SimulationTrace.print(now, parts);
+    }
+
     void tell(String line) {
+        trace(line);
         story.add(now / 1_000_000 + " " + line);
     }
 }

@@ -5,12 +5,14 @@ import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SyncExecutor;
 import dev.natsbroker.broker.jetstream.journal.SyncThreads;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
+import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 
 /**
  * The file layout and the executors for disk I/O. Simulations substitute small files and stepped executors.
@@ -20,6 +22,7 @@ import java.util.function.UnaryOperator;
  * @param sync runs the fsync calls of the lane with a number
  * @param background reads, creates and deletes files
  * @param logs may replace the journals by other logs
+ * @param secrets draws the secrets that streams store, on any thread; not the broker's random source, which an application may have seeded
  * @param release shuts the executors down after their pending tasks
  */
 public record StorageParts(
@@ -28,6 +31,7 @@ public record StorageParts(
         IntFunction<SyncExecutor> sync,
         Executor background,
         UnaryOperator<LogSource> logs,
+        RandomGenerator secrets,
         Runnable release) {
     /** These threads mostly wait for the disk, which serves many concurrent requests as fast as one. */
     private static final int FILE_THREADS = 32;
@@ -50,6 +54,7 @@ public record StorageParts(
                 sync::ofLane,
                 background,
                 UnaryOperator.identity(),
+                new SecureRandom(),
                 () -> {
                     sync.close();
                     background.shutdown();

@@ -8,7 +8,9 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import java.security.SecureRandom;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The account and server, as seen by a stream and its consumers. Used on the stream's lane, except where noted. */
@@ -123,6 +125,11 @@ public interface StreamHost {
     /** The memory for the copies of messages that consumers keep; by default each caller has its own. */
     default KeptMemory keptMemory() {
         return new KeptMemory();
+    }
+
+    /** A random source that no client can predict. */
+    default RandomGenerator secrets() {
+        return new SecureRandom();
     }
 
     /** Whether the servers of the cluster remember producers. */
