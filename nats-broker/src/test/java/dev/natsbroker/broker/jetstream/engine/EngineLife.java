@@ -131,7 +131,7 @@ final class EngineLife implements AutoCloseable {
                 .storeDirectory(STORE)
                 .encryption(shape.isEncrypted() ? EncryptedDisks.OPTIONS : EncryptionOptions.NONE)
                 .maxFileBytes(1L << 40)
-                .maxMemoryBytes(1L << 30)
+                .maxMemoryBytes(1L << 27) // within any heap, whose size a warning would bring into the trace
                 .build();
         if (!shape.syncAlways()) {
             options = options.toBuilder()

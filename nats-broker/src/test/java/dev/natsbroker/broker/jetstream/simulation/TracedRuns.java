@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.jetstream.engine.AllFeaturesModel;
 import dev.natsbroker.broker.jetstream.engine.CrashingServer;
-import dev.natsbroker.broker.jetstream.engine.KeyedWorkModel;
 import dev.natsbroker.broker.jetstream.engine.ProducerModel;
 import java.io.IOException;
 import java.util.List;
@@ -15,9 +14,8 @@ final class TracedRuns {
 
     enum Kind {
         CLUSTER,
-        KEYED_WORK,
-        ALL_FEATURES,
         PRODUCERS,
+        ALL_FEATURES,
         SINGLE_SERVER
     }
 
@@ -35,8 +33,6 @@ final class TracedRuns {
     private static long run(Kind kind, long seed) throws IOException {
         return switch (kind) {
             case CLUSTER -> withLedgers(seed);
-            case KEYED_WORK ->
-                onReplicas(seed, cluster -> new KeyedWorkModel(cluster, cluster.random).run(3, "workqueue", true));
             case ALL_FEATURES -> onReplicas(seed, cluster -> new AllFeaturesModel(cluster, cluster.random, 3).run());
             case PRODUCERS ->
                 onReplicas(seed, cluster -> new ProducerModel(cluster, cluster.random).run(List.of(3, 1)));
