@@ -18,6 +18,6 @@ public record BootstrapRecord(
         if (!id.matches("[0-9a-f]{1,16}")) {
             throw new IllegalArgumentException("The id of a cluster has up to 16 hexadecimal digits, not: " + id);
         }
-        initialMembers = Codec.sortedCopy(initialMembers);
+        initialMembers = SortedMaps.copyOf(initialMembers);
     }
 }

@@ -3,20 +3,11 @@ package dev.natsbroker.broker.jetstream.peer;
 import dev.natsbroker.broker.json.JavaJson;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Encodes the records that servers exchange and store as {@link JavaJson}; byte arrays pass through unchanged. */
 public final class Codec {
 
     private Codec() {}
-
-    /** For a map in a record. Unlike {@link Map#copyOf}, it has the same order in every JVM, so that a simulation can be repeated. */
-    static <K extends Comparable<K>, V> Map<K, V> sortedCopy(Map<K, V> map) {
-        Map<K, V> withoutNulls = Map.copyOf(map);
-        return withoutNulls.size() < 2 ? withoutNulls : Collections.unmodifiableMap(new TreeMap<>(withoutNulls));
-    }
 
     /** The bytes of a record. */
     public static byte[] encode(Object value) {

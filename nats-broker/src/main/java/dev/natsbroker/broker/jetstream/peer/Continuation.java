@@ -23,7 +23,7 @@ public record Continuation(
 
     /** Copies the map. */
     public Continuation {
-        initialMembers = Codec.sortedCopy(initialMembers);
+        initialMembers = SortedMaps.copyOf(initialMembers);
     }
 
     /** The initial members of the new group, with an id that no store has, so that no server bootstraps an empty log. */

@@ -14,6 +14,6 @@ public record HaAssets(int max, Map<String, Integer> ledConsumers) {
 
     /** Copies the map. */
     public HaAssets {
-        ledConsumers = Codec.sortedCopy(ledConsumers);
+        ledConsumers = SortedMaps.copyOf(ledConsumers);
     }
 }

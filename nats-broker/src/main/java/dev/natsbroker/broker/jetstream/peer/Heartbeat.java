@@ -55,7 +55,7 @@ public record Heartbeat(
         Objects.requireNonNull(profile);
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
-        leads = Codec.sortedCopy(leads);
+        leads = SortedMaps.copyOf(leads);
         // Version 0.2.0 sends neither, and its heartbeat has to be read to report it.
         replicas = Objects.requireNonNullElse(replicas, Map.of());
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);

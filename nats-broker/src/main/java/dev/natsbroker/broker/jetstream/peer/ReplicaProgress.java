@@ -14,6 +14,6 @@ public record ReplicaProgress(long completeAt, Map<Long, Long> incomplete) {
 
     /** Copies the map. */
     public ReplicaProgress {
-        incomplete = Codec.sortedCopy(incomplete);
+        incomplete = SortedMaps.copyOf(incomplete);
     }
 }
