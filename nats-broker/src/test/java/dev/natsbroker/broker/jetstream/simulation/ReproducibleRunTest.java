@@ -46,9 +46,10 @@ class ReproducibleRunTest {
         String withOtherSeed = TracedRuns.Kind.CLUSTER + ":" + (seed + 1);
         List<String> all = Stream.concat(runs.stream(), Stream.of(withOtherSeed)).toList();
 
+        // One after the other, because a class with real elections may run beside this one.
         Jvm first = start("first", FIRST_JVM, all);
-        Jvm second = start("second", SECOND_JVM, all);
         awaitSuccess(first);
+        Jvm second = start("second", SECOND_JVM, all);
         awaitSuccess(second);
 
         assertSameLines(first.trace, second.trace);
