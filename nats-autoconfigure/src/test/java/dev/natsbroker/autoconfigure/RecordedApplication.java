@@ -33,7 +33,11 @@ final class RecordedApplication implements AutoCloseable {
     static class Billing {
         final Queue<String> orders = new ConcurrentLinkedQueue<>();
 
-        @JetStreamListener(stream = "ORDERS", consumer = "billing", subjects = "orders.{customer}", orderBy = "customer")
+        @JetStreamListener(
+                stream = "ORDERS",
+                consumer = "billing",
+                subjects = "orders.{customer}",
+                orderBy = "customer")
         void bill(String order) {
             orders.add(order);
         }
@@ -93,7 +97,9 @@ final class RecordedApplication implements AutoCloseable {
     }
 
     byte[] stored(String stream, long sequence) {
-        return jetStream().execute(nats -> nats.jetStreamManagement().getMessage(stream, sequence).getData());
+        return jetStream()
+                .execute(nats ->
+                        nats.jetStreamManagement().getMessage(stream, sequence).getData());
     }
 
     /** Waits until all orders are acknowledged, and returns those that this instance has handled. */
@@ -103,8 +109,8 @@ final class RecordedApplication implements AutoCloseable {
     }
 
     private boolean isBilled(int partition) {
-        ConsumerInfo info =
-                jetStream().execute(nats -> nats.jetStreamManagement().getConsumerInfo("ORDERS-" + partition, "billing"));
+        ConsumerInfo info = jetStream()
+                .execute(nats -> nats.jetStreamManagement().getConsumerInfo("ORDERS-" + partition, "billing"));
         return info.getNumPending() == 0 && info.getNumAckPending() == 0;
     }
 

@@ -31,7 +31,8 @@ class ReleasedApplicationTest {
             for (String customer : CUSTOMERS) {
                 assertThat(storedBefore(application, application.order(customer, 3)))
                         .contains(customer + " 1", customer + " 2");
-                assertThat(storedBefore(application, application.visit(customer))).contains(customer);
+                assertThat(storedBefore(application, application.visit(customer)))
+                        .contains(customer);
             }
         }
     }

@@ -46,7 +46,8 @@ record RecordedProducers(StoreContents client) {
 
     private TestProducer producer() throws Exception {
         JsonNode stored = client.api("STREAM.MSG.GET.STAMPED", "{\"seq\":2}");
-        return new TestProducer(INBOX, 1).opened(new String(stored.at("/message/data").binaryValue(), UTF_8));
+        return new TestProducer(INBOX, 1)
+                .opened(new String(stored.at("/message/data").binaryValue(), UTF_8));
     }
 
     private JsonNode send(String stamp) throws InterruptedException {

@@ -127,7 +127,8 @@ class ReleasedProgramsTest {
         // then
         assertThat(seen)
                 .isNotEmpty()
-                .allSatisfy((expectation, isMet) -> assertThat(isMet).as(expectation).isEqualTo(true));
+                .allSatisfy((expectation, isMet) ->
+                        assertThat(isMet).as(expectation).isEqualTo(true));
     }
 
     /** The released API in place of this module's folders of classes. */

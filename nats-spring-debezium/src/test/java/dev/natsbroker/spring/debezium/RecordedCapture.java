@@ -36,7 +36,9 @@ final class RecordedCapture {
             JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(postgres.url()));
             jdbc.execute("CREATE TABLE orders (id INT PRIMARY KEY)");
             try (Instance instance = start(store, Instance.reading(postgres, "postgres", "shop"))) {
-                await().ignoreExceptions().until(() -> !state(instance, "shop").position().offsets().isEmpty());
+                await().ignoreExceptions()
+                        .until(() ->
+                                !state(instance, "shop").position().offsets().isEmpty());
                 jdbc.execute("INSERT INTO orders VALUES (1)");
                 awaitSaved(instance, "shop", 1);
             }
@@ -59,7 +61,8 @@ final class RecordedCapture {
 
     static void awaitSaved(Instance instance, String source, long sequence) {
         await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(state(instance, source).streamEnds()).containsEntry(source, sequence));
+                .untilAsserted(
+                        () -> assertThat(state(instance, source).streamEnds()).containsEntry(source, sequence));
     }
 
     static SourceState state(Instance instance, String source) {

@@ -37,13 +37,15 @@ class ReleasedCaptureTest {
         try (RecordedStore store = RecordedStore.of(release);
                 Instance instance = RecordedCapture.start(store, List.of())) {
             byte[] saved = instance.bean(JetStreamOperations.class)
-                    .execute(nats -> nats.keyValue("source-positions").get("shop").getValue());
+                    .execute(nats ->
+                            nats.keyValue("source-positions").get("shop").getValue());
             String header = stored(instance, "shop").get(0).headers().getFirst(LogPlace.HEADER);
 
             SourceState state = RecordedCapture.state(instance, "shop");
 
             assertThatItHasAllOf(
-                    StateStore.JSON.readTree(StateStore.JSON.writeValueAsBytes(state)), StateStore.JSON.readTree(saved));
+                    StateStore.JSON.readTree(StateStore.JSON.writeValueAsBytes(state)),
+                    StateStore.JSON.readTree(saved));
             assertThat(state.position().published())
                     .isNotNull()
                     .isEqualTo(LogPlace.fromHeader(header, state.position().epoch()));

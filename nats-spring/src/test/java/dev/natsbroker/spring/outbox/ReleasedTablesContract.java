@@ -186,7 +186,8 @@ abstract class ReleasedTablesContract extends OutboxFixture {
         assertThat(Objects.requireNonNullElse(sent.getData(), new byte[0])).isEqualTo(published.payload());
         Headers expected = new Headers(published.headers()).put("Nats-Msg-Id", idOf(published));
         if (hasKeysInHeaders && published.key() != null) {
-            expected.put("Nats-Msg-Key", URLEncoder.encode(published.key(), UTF_8).replace("+", "%20"));
+            expected.put(
+                    "Nats-Msg-Key", URLEncoder.encode(published.key(), UTF_8).replace("+", "%20"));
         }
         assertThat(sent.getHeaders()).isEqualTo(expected);
     }

@@ -206,8 +206,8 @@ final class LaneStores implements StreamStores {
             JetStreamAccount account,
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
-        AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(
-                config.numReplicas(), storage, cluster, () -> producerSupport.get());
+        AccountOnLane.Replicas replicas =
+                new AccountOnLane.Replicas(config.numReplicas(), storage, cluster, () -> producerSupport.get());
         return new AccountOnLane(setup, account.core(), account.resources(), heap, storageWatch, replicas);
     }
 

@@ -34,8 +34,8 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
-import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,7 +165,8 @@ final class EngineLife implements AutoCloseable {
                 random,
                 new CollectingLog(),
                 disk,
-                new StorageParts(shape.journal(), shape.files(), lane -> sync, runner(), logs, new Random(~seed), () -> {}),
+                new StorageParts(
+                        shape.journal(), shape.files(), lane -> sync, runner(), logs, new Random(~seed), () -> {}),
                 () -> null);
         this.ofControl = publishers.get(shape.lanes());
         listenTo("_R.>");

@@ -44,7 +44,8 @@ class ReproducibleRunTest {
                 .map(kind -> kind + ":" + (seed + kind.ordinal()))
                 .toList();
         String withOtherSeed = TracedRuns.Kind.CLUSTER + ":" + (seed + 1);
-        List<String> all = Stream.concat(runs.stream(), Stream.of(withOtherSeed)).toList();
+        List<String> all =
+                Stream.concat(runs.stream(), Stream.of(withOtherSeed)).toList();
 
         // One after the other, because a class with real elections may run beside this one.
         Jvm first = start("first", FIRST_JVM, all);

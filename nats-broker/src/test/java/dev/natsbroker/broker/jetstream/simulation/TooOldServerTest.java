@@ -65,7 +65,11 @@ class TooOldServerTest {
         assertThat(linesOf("S1", text))
                 .singleElement()
                 .asString()
-                .contains("ERROR", "only with release " + PREVIOUS, "Stop all servers and start all", "release by release");
+                .contains(
+                        "ERROR",
+                        "only with release " + PREVIOUS,
+                        "Stop all servers and start all",
+                        "release by release");
         assertThat(healthOf("S1")).singleElement().asString().contains(text);
         assertThat(onlineAt("S1")).containsExactly("S1", "S2", "S3");
     }
