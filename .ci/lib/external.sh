@@ -1,18 +1,20 @@
 # shellcheck shell=bash
-# The external tier: the checks that start other programs or whole applications, and the inputs of each. One is due when its inputs differ from those in .ci/passed.
+# The external tier: the checks that start other programs or Spring applications, and the inputs of each. One is due when its inputs differ from those in .ci/passed.
 
 # A suite is a part of the slow JUnit tests: those with a tag, or the others of some modules. The check full leaves out exactly these, so
 # a test with any other tag, or in any other module, runs there.
 tags=(processes reference executable upgrade databases applications capture node-scripts tutorial)
 declare -A modules_of_suite=(
+  [starter]='nats-spring nats-broker-test nats-spring-boot-starter nats-broker-bench'
+  [autoconfigure]=nats-autoconfigure
   [integrations]='nats-spring-cloud-stream nats-spring-modulith nats-spring-websocket nats-spring-debezium'
   [samples]=$(dirname samples/*/pom.xml | paste -s -d ' ')
   [helm]=helm
 )
-suites=("${tags[@]}" integrations samples helm)
+suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
 # shellcheck disable=SC2034 # for the scripts that include this
-external=(alerts "${suites[@]}" newest-jdk archives launcher sample-script javascript-client status-page browser console chart image faults)
+external=(scripts site alerts "${suites[@]}" newest-jdk archives launcher sample-script javascript-client status-page browser console chart image faults)
 
 # Prints JUnit's expression for the slow tests that have none of those tags.
 without_tags() {
@@ -32,6 +34,8 @@ inputs_of() {
   local app=nats-broker-app/src starter=nats-spring/src/main/java/dev/natsbroker/spring bench=nats-broker-bench/src own
   local server=(nats-server nats-broker-app/pom.xml "$app/main" "$app/jvm" .ci/lib/server.sh)
   case $1 in
+    scripts) own=(.ci '*/pom.xml') ;;
+    site) own=(site docs '*.md') ;;
     alerts) own=(helm/nats/alerts helm/src/test/prometheus) ;;
     processes) own=("$engine_tests"/{budget,client/BrokerProcess.java} nats-broker/src/test/budgets.txt 'nats-broker-spi/src/main/*/disk/*') ;;
     reference)
@@ -46,7 +50,9 @@ inputs_of() {
     capture) own=(nats-spring-debezium samples/change-data-capture/src "$starter/change" "$bench/*/Postgres.java") ;;
     node-scripts) own=("$starter"/{asyncapi,avro,support} nats-spring-websocket nats-spring-boot-starter/src/test/{js,'*/NodeScript.java'}) ;;
     tutorial) own=(docs/tutorial.md samples/tutorial/src nats-server nats-{spring,autoconfigure}/src/main) ;;
-    integrations) own=(docs/cloud-stream.md nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
+    starter) own=(nats-autoconfigure/{pom.xml,src/main}) ;;
+    autoconfigure) own=(nats-spring/{pom.xml,src/main} "$engine/config" nats-broker/src/test/resources/{config,tls}) ;;
+    integrations) own=(nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
     samples) own=(samples/pom.xml nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
     helm) own=("$engine"/{config,monitoring}) ;;
     newest-jdk) own=("${server[@]}" "$app/test/java" {"$engine","$engine_tests"}/{transport,runtime,lane,auth} '*/broker/disk/*' '*/NatsListenersConfiguration*') ;;

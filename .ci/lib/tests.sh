@@ -9,6 +9,17 @@ tests_of_module() {
     awk '{ print $0 "/Test*.java\n" $0 "/*Test.java\n" $0 "/*Tests.java\n" $0 "/*TestCase.java" }'
 }
 
+# The tests that read the manual or other modules as files, by themselves or through a class beside them. Certificates of the engine
+# do not count, since their readers depend on it, nor does Git's history, from which Release builds.
+tests_of_repository() {
+  local reader
+  git grep --untracked -E 'Path\.of\("\.\.|"\.\./docs/|"\.mvn"' -- '*/src/test/java/*' |
+    grep -v -e '\.\./nats-broker/src/test/resources/' -e '/upgrade/Release\.java:' | cut -d : -f 1 | sort -u |
+    while read -r reader; do
+      grep -lw "$(basename "$reader" .java)" "${reader%/*}"/*Test.java || fail "no test beside $reader uses it, so nothing tells when to run it: move it to its tests"
+    done | sed 's|.*/src/test/java/||' | sort -u
+}
+
 # Reads paths of test sources, and prints their modules.
 modules_of_tests() {
   sed 's|/src/test/.*||' | sort -u
