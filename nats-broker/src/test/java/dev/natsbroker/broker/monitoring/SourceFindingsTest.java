@@ -100,4 +100,37 @@ class SourceFindingsTest extends ConsumerScenarioFixture {
         server.pass(15 * 60);
         awaitFinding("\"ok\"");
     }
+
+    @Test
+    void shouldFindAMirrorWhoseOriginWasCreatedAgain() {
+        server.stream("S", "");
+        server.stream("M", ",'mirror':{'name':'S'}");
+        server.publish("S", 2);
+        server.awaitLast("M", 2);
+        server.api("STREAM.DELETE.S", "");
+        server.stream("S", "");
+        server.publish("S", 3);
+        awaitFinding("delete it and create it again");
+
+        server.api("STREAM.DELETE.M", "");
+        server.stream("M", ",'mirror':{'name':'S'}");
+
+        server.awaitLast("M", 3);
+        awaitFinding("\"ok\"");
+    }
+
+    @Test
+    void shouldSourceAllOfANewOriginThroughAConfiguredConsumer() {
+        for (int round = 1; round <= 2; round++) {
+            server.stream("S", ",'retention':'workqueue'");
+            server.consumer(
+                    ",'ack_policy':'flow_control','deliver_subject':'link','flow_control':true,'idle_heartbeat':1000000000");
+            server.stream("M", ",'sources':[{'name':'S','consumer':{'name':'C','deliver_subject':'link'}}]");
+
+            server.publish("S", 3);
+
+            server.awaitLast("M", 3L * round);
+            server.api("STREAM.DELETE.S", "");
+        }
+    }
 }

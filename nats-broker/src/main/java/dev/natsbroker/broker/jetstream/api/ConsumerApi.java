@@ -201,6 +201,9 @@ record ConsumerApi(ApiContext context) {
                 .inline(shown(consumer, context))
                 .member("reset_seq", sequence)
                 .build();
+        if (request.header(StreamIdentity.HEADER) != null) {
+            response = StreamIdentity.of(consumers.stream()).addTo(response);
+        }
         return consumers.whenDurable(consumer.position(), response);
     }
 

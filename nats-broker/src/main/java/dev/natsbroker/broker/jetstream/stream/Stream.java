@@ -89,7 +89,7 @@ public final class Stream {
         this.usage = new UsageReport(context);
         this.commit = new StreamCommit(context, usage, listeners);
 
-        this.purges = new StreamPurges(context, commit, usage, listeners);
+        this.purges = new StreamPurges(context, commit, usage, listeners, this::purging);
         this.retention = new InterestRetention(context, listeners, purges, commit, usage);
         this.limits = new LimitEnforcement(context, listeners, usage);
         this.age = new AgeLimit(context, times, listeners, usage, this::replaceByMarker);
@@ -128,6 +128,10 @@ public final class Stream {
         ingest.replaceByMarker(expired, cause, marker);
     }
 
+    private void purging() {
+        origins.removed(store().lastSequence());
+    }
+
     private @Nullable ApiError publishScheduled(IncomingMessage message) {
         ingest.transform(message);
         return ingest.publish(message) == 0 ? ingest.rejection() : null;
@@ -157,6 +161,7 @@ public final class Stream {
         times.recover();
         ids.recover();
         producerKeys.start();
+        origins.recover();
         limits.recover();
         long stored = store().position();
         CompletableFuture<Void> expired = age.recover();
@@ -439,6 +444,7 @@ public final class Stream {
     private final class Removals implements RemovalListener {
         @Override
         public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
+            origins.removed(sequence);
             schedules.removed(sequence, subject, subjectOffset, subjectLength);
             listeners.removed(sequence, subject, subjectOffset, subjectLength, bytes);
         }

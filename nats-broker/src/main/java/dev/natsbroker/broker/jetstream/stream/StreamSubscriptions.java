@@ -56,10 +56,10 @@ final class StreamSubscriptions {
         return host.subscribe(subject, null, host.withinShare(receiver));
     }
 
-    /** Starts serving Direct Get for the origin, now that the mirror has caught up. */
-    void answerForOrigin() {
-        if (!answersForOrigin) {
-            answersForOrigin = true;
+    /** Sets whether it serves Direct Get for the origin, as a mirror does that has caught up. */
+    void answerForOrigin(boolean answers) {
+        if (answersForOrigin != answers) {
+            answersForOrigin = answers;
             update();
         }
     }

@@ -129,6 +129,9 @@ final class StreamChecks {
 
     /** The error is this stream's own if it rejects the next message. */
     private static String remedyFor(@Nullable ApiError error) {
+        if (error != null && error.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH)) {
+            return "The mirror keeps the messages of the former origin. Back it up if you need those, then delete it and create it again.";
+        }
         if (error != null && OF_SIZE.stream().anyMatch(error::is)) {
             return "Raise the size limit that the error names, or delete the message at the origin.";
         }

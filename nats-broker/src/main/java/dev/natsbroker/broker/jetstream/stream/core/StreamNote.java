@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
  * Older versions read an unknown piece as a clock step of lost messages, and ignore it.
  *
  * @param clock the steps of the wall clock
- * @param sources the positions of the sources
+ * @param sources the positions of the sources, or the identity of a mirror's origin
  * @param batches the progress of the open fast batches
  * @param original when the stream from which this one was migrated was created, in RFC 3339; empty for other streams
  * @param deadLetters a JSON object with the state of its redrives; empty unless the stream has received dead letters or was redriven

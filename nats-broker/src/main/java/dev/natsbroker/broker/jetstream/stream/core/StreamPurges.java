@@ -67,6 +67,7 @@ public final class StreamPurges {
     private final StreamCommit commit;
     private final UsageReport usage;
     private final StreamListeners listeners;
+    private final Runnable onBegin;
     private final List<Running> running = new ArrayList<>();
     /** Completes when all consumers were notified of the last purge. */
     private CompletableFuture<Void> notified = CompletableFuture.completedFuture(null);
@@ -74,12 +75,19 @@ public final class StreamPurges {
     /** The cause of the purge whose step runs, in which the store reports its end. */
     private MissCause stepCause = MissCause.PURGE;
 
-    public StreamPurges(StreamContext context, StreamCommit commit, UsageReport usage, StreamListeners listeners) {
+    /** @param onBegin runs before each purge */
+    public StreamPurges(
+            StreamContext context,
+            StreamCommit commit,
+            UsageReport usage,
+            StreamListeners listeners,
+            Runnable onBegin) {
         this.context = context;
         this.store = context.store();
         this.commit = commit;
         this.usage = usage;
         this.listeners = listeners;
+        this.onBegin = onBegin;
     }
 
     /**
@@ -87,6 +95,7 @@ public final class StreamPurges {
      * completed on the lane.
      */
     public CompletableFuture<Long> begin(byte[] filter, long below, long keep, MissCause cause) {
+        onBegin.run();
         listeners.purgeBegins();
         Running purge = new Running(filter, below, keep, cause);
         running.add(purge);

@@ -22,6 +22,7 @@ import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Mirrors another stream, preserving its sequences and timestamps; messages that the origin lacks become gaps. Owned by the lane. */
@@ -34,7 +35,8 @@ final class MirrorLink extends OriginLink {
 
     private final Intake ingest;
     private final UsageReport usage;
-    private final Runnable onCaughtUp;
+    private final Consumer<Boolean> onCaughtUp;
+    private final MirroredOrigin origin;
     private final IncomingMessage incoming = new IncomingMessage();
 
     MirrorLink(
@@ -43,11 +45,12 @@ final class MirrorLink extends OriginLink {
             StreamCommit commit,
             UsageReport usage,
             StreamSource source,
-            Runnable onCaughtUp) {
+            Consumer<Boolean> onCaughtUp) {
         super(context, commit, source);
         this.ingest = ingest;
         this.usage = usage;
         this.onCaughtUp = onCaughtUp;
+        this.origin = new MirroredOrigin(context.store());
     }
 
     @Override
@@ -79,10 +82,9 @@ final class MirrorLink extends OriginLink {
         String deliver = OriginRequest.deliverSubject(source, "M", names);
         ConsumerConfigBuilder config =
                 OriginRequest.consumer(source, consumerName(), deliver, metadata(context, "mirror"));
-        WritableStore store = context.store();
-        originSequence = store.lastSequence();
-        boolean isNew = store.messages() == 0 && store.lastSequence() == 0;
-        long start = isNew ? source.optStartSeq() : store.lastSequence() + 1;
+        originSequence = context.store().lastSequence();
+        boolean isNew = origin.position() == 0;
+        long start = isNew ? source.optStartSeq() : origin.position() + 1;
         if (start != 0) {
             config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(start);
         } else if (isNew && source.optStartTime() != null) {
@@ -90,13 +92,24 @@ final class MirrorLink extends OriginLink {
         } else {
             config.deliverPolicy(DeliverPolicy.ALL);
         }
-        return new OriginRequest(source, config.build(), API_LEVEL, "");
+        return new OriginRequest(source, config.build(), API_LEVEL, origin.identity());
+    }
+
+    @Override
+    void forgetOrigin() {
+        origin.replaced();
+        onCaughtUp.accept(false);
     }
 
     @Override
     boolean connected(OriginAnswer answer, String identity) {
         WritableStore store = context.store();
         long delivered = answer.deliveredSequence();
+        origin.identified(identity);
+        origin.matchedUpTo(delivered);
+        if (!origin.isVerified()) {
+            onCaughtUp.accept(false);
+        }
         if (delivered > store.lastSequence()) {
             try {
                 store.skipTo(delivered, 0);
@@ -112,13 +125,11 @@ final class MirrorLink extends OriginLink {
     @Override
     boolean take(Message message, DeliveryReply delivery) {
         long sequence = delivery.streamSequence();
-        long number = delivery.consumerSequence();
-        if (sequence <= originSequence) {
-            deliverySequence += number == deliverySequence + 1 ? 1 : 0;
-            return true;
-        }
-        if (sequence != originSequence + 1 && number != deliverySequence + 1) {
+        if (!origin.isVerified() && !verify(message, delivery)) {
             return false;
+        }
+        if (sequence <= originSequence) {
+            return true;
         }
         incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         stripHeaders(incoming);
@@ -134,9 +145,23 @@ final class MirrorLink extends OriginLink {
         } catch (StoreFullException e) {
             return false;
         }
-        deliverySequence = number;
         originSequence = sequence;
         return true;
+    }
+
+    /** The mirror keeps its messages, which may be the only copy of the former origin. */
+    private boolean verify(Message message, DeliveryReply delivery) {
+        long sequence = delivery.streamSequence();
+        if (sequence > originSequence || origin.matches(message, sequence, delivery.timeNanos())) {
+            origin.matchedUpTo(sequence);
+            return true;
+        }
+        ApiError diverged = JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
+                "the origin was created again or has lost messages, and its message " + sequence
+                        + " is not the mirror's");
+        stands(diverged);
+        failed(diverged);
+        return false;
     }
 
     /**
@@ -169,8 +194,8 @@ final class MirrorLink extends OriginLink {
 
     @Override
     void caughtUpTo(long pending) {
-        if (pending < CAUGHT_UP) {
-            onCaughtUp.run();
+        if (pending < CAUGHT_UP && origin.isVerified()) {
+            onCaughtUp.accept(true);
         }
     }
 

@@ -16,7 +16,7 @@ record OriginAnswer(
 
     record Config(String deliverSubject, String ackPolicy) {}
 
-    record Delivered(@Unsigned long streamSeq) {}
+    record Delivered(@Unsigned long consumerSeq, @Unsigned long streamSeq) {}
 
     /** Parses a response; null if it is malformed. */
     static @Nullable OriginAnswer parse(byte[] json) {
@@ -46,8 +46,8 @@ record OriginAnswer(
         return config.ackPolicy.equals("flow_control");
     }
 
-    /** The origin's sequence just before the first message to be delivered. */
+    /** The origin's sequence just before the first message to be delivered; 0 if deliveries have overtaken the response. */
     long deliveredSequence() {
-        return delivered.streamSeq;
+        return delivered.consumerSeq > 0 ? 0 : delivered.streamSeq;
     }
 }

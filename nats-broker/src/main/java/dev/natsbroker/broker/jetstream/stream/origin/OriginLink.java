@@ -54,7 +54,12 @@ abstract class OriginLink {
     long originSequence;
 
     /** The number of the consumer's last delivery. */
-    long deliverySequence;
+    private long deliverySequence;
+
+    /** The origin sequence of that delivery, or the one before the consumer's start. Only this much is acknowledged. */
+    private long receivedSequence;
+
+    private long receivedTimeNanos;
 
     private final DeliveryReply reply = new DeliveryReply();
     private final OriginStatus status = new OriginStatus();
@@ -97,16 +102,14 @@ abstract class OriginLink {
     abstract boolean connected(OriginAnswer answer, String identity);
 
     /**
-     * Handles a delivered message.
+     * Handles the next delivered message, which may repeat one of an earlier connection.
      *
      * @return false if it must be redelivered on a new connection
      */
     abstract boolean take(Message message, DeliveryReply delivery);
 
-    /** Handles an origin whose identity has changed. Returns whether to retry immediately. */
-    boolean forgetOrigin() {
-        return false;
-    }
+    /** Handles an origin whose identity has changed. */
+    abstract void forgetOrigin();
 
     /** Schedules a connection attempt, rate-limited, with backoff and jitter. */
     final void connectSoon() {
@@ -182,7 +185,8 @@ abstract class OriginLink {
             ask(request.downgraded(names));
         } else if (rejection != null
                 && rejection.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH)
-                && forgetOrigin()) {
+                && !request.identity().isEmpty()) {
+            forgetOrigin();
             connectSoon();
         } else if (rejection != null) {
             failed(rejection);
@@ -215,6 +219,7 @@ abstract class OriginLink {
         fails = 0;
         consumer = answer.consumer().getBytes(StandardCharsets.UTF_8);
         deliverySequence = 0;
+        receivedSequence = answer.deliveredSequence();
         StreamConsumerSource durable = request.source().consumer();
         String subject = durable == null ? answer.deliverSubject() : durable.deliverSubject();
         heardNanos = now();
@@ -272,17 +277,8 @@ abstract class OriginLink {
         } else if (reply.parse(message.buffer(), message.replyOffset(), message.replyLength())
                 && reply.isOf(own)
                 && reply.deliveries() <= 1) {
-            long pending = reply.pending();
             stall.end();
-            if (take(message, reply)) {
-                lag = Math.max(0, pending - 1);
-                caughtUpTo(pending);
-                if (obstacle != null) { // saves a GC write barrier
-                    obstacle = null;
-                }
-            } else {
-                retry();
-            }
+            delivered(message);
         } else {
             String reason = SizeNotice.reasonIn(message);
             if (reason != null) {
@@ -293,10 +289,34 @@ abstract class OriginLink {
         }
     }
 
+    /** Any other number than the next means that deliveries were lost, or that the consumer was reset or replaced. */
+    private void delivered(Message message) {
+        if (reply.consumerSequence() == deliverySequence
+                && reply.streamSequence() == receivedSequence
+                && reply.timeNanos() == receivedTimeNanos) {
+            return; // the same delivery, by a second import or connection
+        }
+        long pending = reply.pending();
+        boolean isNext = reply.consumerSequence() == deliverySequence + 1 && reply.streamSequence() > receivedSequence;
+        if (!isNext || !take(message, reply)) {
+            lag = pending + 1;
+            retry();
+            return;
+        }
+        deliverySequence++;
+        receivedSequence = reply.streamSequence();
+        receivedTimeNanos = reply.timeNanos();
+        lag = Math.max(0, pending - 1);
+        caughtUpTo(pending);
+        if (obstacle != null) { // saves a GC write barrier
+            obstacle = null;
+        }
+    }
+
     /** Reports in the stream's info, and once in the log, why the next message is not stored. */
     final void stands(ApiError reason) {
         // A stream that is full, and makes room by and by, would fill the log.
-        if (obstacle == null && isForSize(reason)) {
+        if (obstacle == null && needsOperator(reason)) {
             context.services()
                     .log()
                     .warn("JetStream: stream '" + context.host().account() + " > "
@@ -306,8 +326,9 @@ abstract class OriginLink {
         obstacle = reason;
     }
 
-    private static boolean isForSize(ApiError reason) {
-        return reason.is(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM)
+    private static boolean needsOperator(ApiError reason) {
+        return reason.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH)
+                || reason.is(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM)
                 || reason.is(JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
     }
 
@@ -319,12 +340,12 @@ abstract class OriginLink {
             byte[] to = Arrays.copyOfRange(
                     message.buffer(), message.replyOffset(), message.replyOffset() + message.replyLength());
             byte[] block = ("NATS/1.0\r\nNats-Last-Consumer: " + deliverySequence + "\r\nNats-Last-Stream: "
-                            + originSequence + "\r\n\r\n")
+                            + receivedSequence + "\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII);
             // The reply may act as an ack, after which the origin removes messages, so they must be durable here
             // first.
             commit.whenDurable(() -> answerFlowControl(to, block));
-        } else if (status.lastDelivery() > 0 && status.lastDelivery() != deliverySequence) {
+        } else if (status.lastDelivery() >= 0 && status.lastDelivery() != deliverySequence) {
             retry();
         } else if (status.stalledReply().length > 0) {
             answerStalled(status.stalledReply());

@@ -119,7 +119,9 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
         if (level == 0) {
             return NOTHING;
         }
-        String known = level > 4 ? "Nats-Stream-Identity: " + identity + "\r\n" : "";
+        // A reset states the identity only if the request has the header.
+        String known =
+                level > 4 || isDurable() || !identity.isEmpty() ? "Nats-Stream-Identity: " + identity + "\r\n" : "";
         return bytes("NATS/1.0\r\nNats-Required-Api-Level: " + level + "\r\n" + known + "\r\n");
     }
 

@@ -126,7 +126,7 @@ final class SourceLink extends OriginLink {
         if (start != null) {
             config.deliverPolicy(DeliverPolicy.BY_START_TIME)
                     .optStartTime(last != null && start.isBefore(last) ? last : start);
-        } else if (store.firstSequence() > 1 && last != null && !recreated) {
+        } else if (store.firstSequence() > 1 && last != null) {
             config.deliverPolicy(DeliverPolicy.BY_START_TIME).optStartTime(last);
         }
     }
@@ -144,44 +144,43 @@ final class SourceLink extends OriginLink {
                                     + context.config().name() + "' was recreated, resetting source state");
             originSequence = 0;
         }
-        identity = newIdentity;
+        if (recreated || isOther || !knowsPlace) {
+            places.changed();
+        }
+        identity = newIdentity.isEmpty() ? identity : newIdentity;
         recreated = false;
+        knowsPlace = true;
         originSequence = Math.max(originSequence, answer.deliveredSequence());
-        places.moved();
         return true;
     }
 
     @Override
-    boolean forgetOrigin() {
+    void forgetOrigin() {
         identity = "";
         originSequence = 0;
         recreated = true;
-        return true;
+        knowsPlace = true;
     }
 
     @Override
     boolean take(Message message, DeliveryReply delivery) {
         long sequence = delivery.streamSequence();
-        long number = delivery.consumerSequence();
         if (sequence <= originSequence) {
-            deliverySequence += number == deliverySequence + 1 ? 1 : 0;
             return true;
         }
-        if (number != deliverySequence + 1) {
-            return number <= deliverySequence;
-        }
-        if (!store(message, sequence)) {
+        long copy = store(message, sequence);
+        if (copy == 0 && incoming.duplicateOf() == 0) {
             originSequence = sequence - 1; // this message has to be redelivered
             stands(ingest.rejection());
             return false;
         }
-        deliverySequence = number;
         originSequence = sequence;
-        places.moved();
+        places.copied(copy);
         return true;
     }
 
-    private boolean store(Message message, long sequence) {
+    /** Returns the sequence of the copy, 0 if there is none. */
+    private long store(Message message, long sequence) {
         incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         NewMessage target = incoming.message();
         MirrorLink.stripHeaders(incoming);
@@ -190,7 +189,7 @@ final class SourceLink extends OriginLink {
                 .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence)));
         transforms.apply(target, context.services().random());
         ingest.transform(incoming);
-        return ingest.publish(incoming) > 0 || incoming.duplicateOf() > 0;
+        return ingest.publish(incoming);
     }
 
     private String headerOf(NewMessage target, long sequence) {

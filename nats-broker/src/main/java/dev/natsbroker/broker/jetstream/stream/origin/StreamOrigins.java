@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The origins of a stream: the stream that it mirrors, or its sources. Owned by the lane. */
@@ -22,16 +23,20 @@ public final class StreamOrigins {
     private final Intake ingest;
     private final StreamCommit commit;
     private final UsageReport usage;
-    private final Runnable onMirrorCaughtUp;
+    private final Consumer<Boolean> onMirrorCaughtUp;
     private final Map<String, SourceLink> sources = new LinkedHashMap<>();
     private final List<SourceScan> scans = new ArrayList<>();
     private final SourcePositions places;
     private final SourceStarts starts;
     private @Nullable MirrorLink mirror;
 
-    /** Creates the origins of a stream; {@code onMirrorCaughtUp} runs when a mirror is close enough to its origin to serve its direct gets. */
+    /** Creates the origins of a stream; {@code onMirrorCaughtUp} is told whether a mirror is close enough to its origin to serve its direct gets. */
     public StreamOrigins(
-            StreamContext context, Intake ingest, StreamCommit commit, UsageReport usage, Runnable onMirrorCaughtUp) {
+            StreamContext context,
+            Intake ingest,
+            StreamCommit commit,
+            UsageReport usage,
+            Consumer<Boolean> onMirrorCaughtUp) {
         this.context = context;
         this.ingest = ingest;
         this.commit = commit;
@@ -39,6 +44,16 @@ public final class StreamOrigins {
         this.onMirrorCaughtUp = onMirrorCaughtUp;
         this.places = new SourcePositions(context, sources.values());
         this.starts = new SourceStarts(context.services().lane().timers());
+    }
+
+    /** Called at the start of the stream, before it removes any message. */
+    public void recover() {
+        places.recover();
+    }
+
+    /** Called when messages up to {@code sequence} were removed. */
+    public void removed(long sequence) {
+        places.removed(sequence);
     }
 
     /** Connects to the origins of the configuration. */
@@ -76,7 +91,7 @@ public final class StreamOrigins {
         }
         if (!added.isEmpty()) {
             places.restore(added);
-            places.moved();
+            places.changed();
             SourceScan scan =
                     new SourceScan(context, added, () -> added.forEach(link -> starts.add(link::connectSoon)));
             scans.add(scan);
@@ -99,7 +114,9 @@ public final class StreamOrigins {
         if (!before.sources().equals(config.sources())) {
             updateSources(config.sources());
         }
-        places.save();
+        if (origin == null) { // a mirror has its origin's identity in their place
+            places.save();
+        }
     }
 
     private void updateSources(List<StreamSource> configured) {

@@ -93,9 +93,11 @@ class MirrorLinkTest {
     void shouldIgnoreWhatItHasAndOldConnections() {
         fixture.accept(fixture.request(), 0, "");
         fixture.deliver(1, 1, 2, "o.a", "one");
-        fixture.deliver(1, 2, 1, "o.a", "again");
-        fixture.lane().deliver(fixture.deliverSubject(), "o.a", "$JS.ACK.O.other.1.2.3.5.0", "", "old");
-        fixture.deliver(2, 3, 1, "o.a", "two");
+        fixture.restart();
+        fixture.accept(fixture.request(), 0, "");
+        fixture.deliver(1, 1, 1, "o.a", "again");
+        fixture.lane().deliver(fixture.deliverSubject(), "o.a", "$JS.ACK.O.other.1.2.2.5.0", "", "old");
+        fixture.deliver(2, 2, 1, "o.a", "two");
 
         assertThat(fixture.store().lastSequence()).isEqualTo(2);
         assertThat(fixture.stored(2)).contains("|two|");
@@ -322,5 +324,47 @@ class MirrorLinkTest {
         fixture.lane().advance(Duration.ofSeconds(5));
 
         assertThat(fixture.store().messages()).isEqualTo(1);
+    }
+
+    private void replaceOriginAfterTwoMessages() {
+        fixture.accept(fixture.request(), 0, "old");
+        fixture.deliver(1, 1, 1, "o.a", "one");
+        fixture.deliver(2, 2, 0, "o.a", "two");
+        fixture.heartbeat("Nats-Last-Consumer: 0");
+        Received resume = fixture.request(Duration.ofMillis(2_200));
+        assertThat(resume.headers()).contains("Nats-Stream-Identity: old");
+        fixture.reject(resume, 400, 10225, "consumer's stream identity does not match");
+        Received anew = fixture.request(Duration.ofMillis(2_200));
+        assertThat(anew.payload()).contains("\"deliver_policy\":\"all\"");
+        fixture.accept(anew, 0, "new");
+        fixture.deliver(1, 1, 2, "o.a", "one");
+    }
+
+    @Test
+    void shouldFollowAnOriginThatWasRestored() {
+        replaceOriginAfterTwoMessages();
+
+        fixture.deliver(2, 2, 1, "o.a", "two");
+        fixture.deliver(3, 3, 0, "o.a", "three");
+        fixture.restart();
+
+        Received resume = fixture.request();
+        assertThat(resume.headers()).contains("Nats-Stream-Identity: new");
+        assertThat(resume.payload()).contains("\"opt_start_seq\":4");
+    }
+
+    @Test
+    void shouldNeitherAcknowledgeNorAnswerForAnOriginThatDiffers() {
+        replaceOriginAfterTwoMessages();
+        assertThat(fixture.flowControl()).singleElement().asString().contains("Nats-Last-Stream: 1");
+
+        fixture.deliver(2, 2, 1, "o.a", "other");
+        fixture.deliver(3, 3, 0, "o.a", "three");
+
+        assertThat(fixture.store().lastSequence()).isEqualTo(2);
+        assertThat(info().lag()).isEqualTo(2);
+        assertThat(Objects.requireNonNull(info().error()).description()).contains("its message 2 is not the mirror's");
+        assertThat(fixture.lane().ask(() -> fixture.stream().answersDirectGetsOf("O")))
+                .isFalse();
     }
 }

@@ -81,14 +81,14 @@ class SourceLinkTest {
     }
 
     @Test
-    void shouldGoOnFromTimeWhenEverythingIsGone() {
+    void shouldGoOnFromItsPositionWhenEverythingIsGone() {
         fixture.accept(fixture.request(), 0, "");
         fixture.deliver(7, 1, 1, "o.a", "x");
         fixture.lane().run(() -> fixture.stream().store().remove(1, false));
 
         fixture.restart();
 
-        assertThat(fixture.request().payload()).contains("\"deliver_policy\":\"by_start_time\"");
+        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":8");
     }
 
     @Test
