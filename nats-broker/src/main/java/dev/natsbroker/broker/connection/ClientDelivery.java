@@ -32,7 +32,7 @@ final class ClientDelivery implements ClientSink, PackSink {
             return false;
         }
         if (denies(message, subscription)) {
-            if (isAddressee(subscription)) {
+            if (subscription.isAddressee()) {
                 batch.denied();
                 reportDenial(message);
             }
@@ -63,24 +63,12 @@ final class ClientDelivery implements ClientSink, PackSink {
         return true;
     }
 
-    /**
-     * Whether a consumer's message is meant for this subscription. One such as {@code >} or {@code _INBOX.>} only watches, and what it is denied
-     * says nothing about the client that has asked for the message.
-     */
-    private static boolean isAddressee(Subscription subscription) {
-        byte[] subject = subscription.subject();
-        int first = Subjects.tokenEnd(subject, 0, subject.length);
-        boolean isAllBelowFirst = subject.length == first + 2 && subject[first + 1] == '>';
-        return Subjects.isLiteral(subject, 0, first) && !isAllBelowFirst;
-    }
-
-    /** A consumer on another server does not learn that its delivery ends here. */
+    /** Only this server knows the user. */
     private void reportDenial(Message message) {
         if (message.isShownAsAnother() && message.hasReply()) {
             String subject = Subjects.quote(message.shownBuffer(), message.shownOffset(), message.shownLength());
             String text = "A consumer's message on " + subject
-                    + " is not delivered, because the user's permissions deny it. Such messages count against"
-                    + " max_ack_pending, and can stop the consumer: allow the subject, or exclude it by the consumer's filter";
+                    + " is not delivered, because the user's permissions deny it. Allow the subject, or exclude it by the consumer's filter";
             connection.refused(
                     Level.WARN, connection.denial(RefusalCause.DELIVERY_DENIED).of(text));
         }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.message;
 
+import dev.natsbroker.broker.subject.Subjects;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -155,5 +156,15 @@ public final class Subscription {
     /** Set by the index. */
     public void indexEntry(@Nullable Object entry) {
         this.indexEntry = entry;
+    }
+
+    /**
+     * Whether a consumer's message is meant for this subscription. One such as {@code >} or {@code _INBOX.>} only watches, and what it is denied
+     * says nothing about the client that has asked for the message.
+     */
+    public boolean isAddressee() {
+        int first = Subjects.tokenEnd(subject, 0, subject.length);
+        boolean isAllBelowFirst = subject.length == first + 2 && subject[first + 1] == '>';
+        return Subjects.isLiteral(subject, 0, first) && !isAllBelowFirst;
     }
 }

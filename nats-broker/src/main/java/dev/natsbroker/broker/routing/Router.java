@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.DenialNotice;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
@@ -142,8 +144,26 @@ public final class Router {
         if (!unrouted.isEmpty() && unrouted.addBehindOthers(message, matchCache, source)) {
             return 1;
         }
+        long denials = batch.denials();
         int taken = route(message, matchCache, source);
+        if (batch.denials() != denials && isWithheld(message, matchCache, source, taken)) {
+            return 0;
+        }
         return taken == 0 && unrouted.add(message, matchCache, source) ? 1 : taken;
+    }
+
+    /** Whether a consumer's message was denied to all that it is meant for. If it has come from another server, tells the consumer. */
+    private boolean isWithheld(Message message, MatchCache matchCache, MessageSource source, int taken) {
+        boolean isTooLarge = batch.sizeDenial() != null;
+        if (!message.awaitsAck()
+                || (taken > 0 && (isTooLarge || DeniedDeliveries.hasPermittedAddressee(message, matchCache, source)))) {
+            return false;
+        }
+        ConnectionKind from = source.kind();
+        if (from == ConnectionKind.ROUTE || from == ConnectionKind.GATEWAY || from == ConnectionKind.LEAF) {
+            route(DenialNotice.of(message, isTooLarge), matchCache, MessageSource.SYSTEM);
+        }
+        return true;
     }
 
     /** Delivers to the present receivers. */
@@ -182,11 +202,13 @@ public final class Router {
         }
         Receivers receivers =
                 matchCache.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
-        return remote.deliver(
+        long denials = batch.denials();
+        int taken = remote.deliver(
                 message,
                 receivers.matches(),
                 source,
                 new TracedDelivery(trace, matchCache.account().name(), source, batch));
+        return batch.denials() != denials && isWithheld(message, matchCache, source, taken) ? 0 : taken;
     }
 
     /** Offers the message to a random member, then to each following member until one accepts it. */

@@ -74,6 +74,9 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
             return DeliveryDenial.SUBSCRIPTION_CLOSED;
         }
         if (receiver.sink().denies(message, receiver)) {
+            if (receiver.isAddressee()) {
+                batch.denied();
+            }
             return DeliveryDenial.SUBSCRIPTION_DENIES;
         }
         return trace.isOnly() || receiver.sink().deliver(message, receiver, batch)

@@ -294,7 +294,8 @@ class OversizedMessagesTest {
 
         JsonNode info = api(site, "CONSUMER.INFO.JOBS.w", "");
         assertThat(info.at("/ack_floor/stream_seq").asInt()).isZero();
-        assertThat(info.path("num_pending").asInt()).isEqualTo(isPassed ? 1 : 2);
+        assertThat(info.path("num_pending").asInt()).isEqualTo(2);
+        assertThat(info.path("num_deferred").asInt(0)).isEqualTo(isPassed ? 1 : 0);
         assertThat(info.path("num_waiting").asInt()).isZero();
     }
 

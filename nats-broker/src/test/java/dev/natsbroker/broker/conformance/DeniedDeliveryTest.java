@@ -49,8 +49,8 @@ class DeniedDeliveryTest extends JetStreamConformance {
 
     @ParameterizedTest
     @ValueSource(strings = {"explicit", "all", "none"})
-    void shouldSkipItInAPullAndKeepItInTheStream(String policy) {
-        js.consumer("S", policy, "'ack_policy':'" + policy + "'");
+    void shouldPassItInAPullAndKeepItForAnotherReader(String policy) {
+        js.consumer("S", policy, "'max_deliver':1,'ack_policy':'" + policy + "'");
         publish();
 
         try (JetStreamWire shop = shop()) {
@@ -59,23 +59,32 @@ class DeniedDeliveryTest extends JetStreamConformance {
             assertThat(shop.next(pull).payload()).isEqualTo("1");
             JetStreamWire.Message third = shop.next(pull);
             assertThat(third.payload()).isEqualTo("3");
-            assertThat(third.token(6)).isEqualTo(policy.equals("none") ? "2" : "3");
+            assertThat(third.token(6)).isEqualTo("2");
+            shop.post(third.reply(), "+ACK");
+            int empty = shop.pull("S", policy, "{'no_wait':true}");
+            assertThat(shop.next(empty).status()).startsWith("403 Permissions Violation");
+            assertThat(shop.next(empty).status()).startsWith("404");
         }
         assertThat(js.stored("S", 2).payload()).isEqualTo("2");
-        assertThat(js.info("S", policy).path("num_pending").asInt()).isZero();
+        assertThat(js.info("S", policy).path("num_pending").asInt()).isOne();
+        JetStreamWire.Message second = js.fetch("S", policy);
+        assertThat(second.payload()).isEqualTo("2");
+        js.post(second.reply(), "+ACK");
+        until("its removal", () -> js.api("STREAM.MSG.GET.S", "{'seq':2}").contains("10037"));
         assertThat(log.lines)
-                .anyMatch(line -> line.contains(policy + "' skips message 2"))
+                .anyMatch(line -> line.contains(policy + "' withholds message 2"))
                 .anyMatch(line -> line.contains("\"S.secret\" is not delivered"));
     }
 
     @Test
-    void shouldSkipItInAPushAndDeliverItAgain() {
+    void shouldPassItInAPushAndKeepItForAnotherSubscriber() {
         try (JetStreamWire shop = shop()) {
             int delivered = shop.listen("out");
             js.consumer("S", "C", "'deliver_subject':'out'");
             publish();
 
             shop.ack(shop.next(delivered), "+ACK");
+            assertThat(shop.next(delivered).status()).startsWith("403");
             shop.ack(shop.next(delivered), "+ACK");
             int permitted = js.listen("out");
             server.advance(Duration.ofSeconds(31));
@@ -119,7 +128,7 @@ class DeniedDeliveryTest extends JetStreamConformance {
 
     @Test
     void shouldEndARequestThatHasSkippedMany() {
-        js.consumer("S", "C", "'ack_policy':'none'");
+        js.api("CONSUMER.CREATE.S.C", "{'stream_name':'S','config':{'ack_policy':'none'}}");
         for (int i = 0; i < 299; i++) {
             js.post("S.secret", "");
         }
@@ -147,5 +156,23 @@ class DeniedDeliveryTest extends JetStreamConformance {
                             .anyMatch(line ->
                                     line.contains("stopped' delivers no new messages: its max_ack_pending of 2")));
         }
+    }
+
+    @Test
+    void shouldCountNoDeniedRedeliveryAlthoughAMonitorSeesIt() {
+        js.consumer("S", "C", "'max_deliver':2");
+        js.publish("S.secret", "1");
+        js.ack(js.fetch("S", "C"), "-NAK");
+
+        try (JetStreamWire shop = shop();
+                JetStreamWire monitor = new JetStreamWire(server.port())) {
+            monitor.listen(">");
+            for (int i = 0; i < 3; i++) {
+                assertThat(shop.next(shop.pull("S", "C", "{'no_wait':true}")).status())
+                        .startsWith("403");
+            }
+        }
+
+        assertThat(js.fetch("S", "C").token(4)).isEqualTo("2");
     }
 }

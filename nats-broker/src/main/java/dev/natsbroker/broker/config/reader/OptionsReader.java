@@ -20,6 +20,7 @@ import dev.natsbroker.broker.config.value.Problems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the values of one configuration file into options, by their declarations. */
@@ -57,7 +58,13 @@ public final class OptionsReader {
         try {
             List<String> notes = new ArrayList<>(document.notes());
             notes.addAll(problems.notes());
-            return new LoadedConfig(build(options), problems.warnings(), notes, empty);
+            BrokerOptions built = build(options);
+            return new LoadedConfig(
+                    built,
+                    problems.warnings(),
+                    Stream.concat(notes.stream(), DeniedReaders.noteOn(built).stream())
+                            .toList(),
+                    empty);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(document.file() + ": " + e.getMessage());
         }

@@ -61,7 +61,16 @@ final class AckCheck {
         return context.config().ackPolicy() == AckPolicy.ALL
                 && pending.isPending(entry)
                 && pending.deliveries(entry) == 1
-                && pending.consumerSequence(entry) != ack.consumerSequence;
+                && !isNumberOf(entry, ack.consumerSequence);
+    }
+
+    /** A message that was withheld has been sent with a later number than its entry has. */
+    private boolean isNumberOf(int entry, long consumerSequence) {
+        long first = pending.consumerSequence(entry);
+        return consumerSequence == first
+                || (context.state.isExtended()
+                        && consumerSequence > first
+                        && consumerSequence <= context.state.deliveredConsumer());
     }
 
     private Verdict ofUntracked(AckReply ack, boolean expectsAnswer) {

@@ -192,7 +192,7 @@ final class AckTracker {
             }
             return true;
         }
-        if (!isOwn || pending.isDeferred(entry) || pending.isDead(entry)) {
+        if (!isOwn || isUndelivered(entry) || pending.isDead(entry)) {
             return false; // too early, or too late: its dead letter may be stored already
         }
         if (hasSucceeded && pending.isPending(entry)) {
@@ -210,6 +210,13 @@ final class AckTracker {
         return true;
     }
 
+    /** Another subscriber, or an earlier delivery, may have got a withheld message; its own ack subject proves that. */
+    private boolean isUndelivered(int entry) {
+        long sequence = pending.sequence(entry);
+        return pending.isDeferred(entry)
+                && !(context.withheld.isWaiting(sequence) && sequence == reply.streamSequence && !reply.isHandMade());
+    }
+
     private void sample(int entry) {
         if (samplePercent > 0 && (samplePercent >= 100 || context.random.nextInt(100) <= samplePercent)) {
             boolean isOfSubject = pending.sequence(entry) == reply.streamSequence;
@@ -223,12 +230,30 @@ final class AckTracker {
 
     /** Acknowledges everything up to a message: the one acked under policy {@code all}, or the last one before a flow control reply. */
     void acknowledgeAll(long sequence, long consumerSequence) {
+        if (pending.deferredCount() > 0 || !context.withheld.isEmpty()) {
+            acknowledgeAllButWithheld(sequence, consumerSequence);
+            return;
+        }
         long[] done = context.isKeptByLimits() ? NOTHING : pendingUpTo(sequence);
         context.misses.acknowledged(0, sequence);
         state.ackAll(sequence, consumerSequence);
         hasAcked = true;
         for (long each : done) {
             context.done(each);
+        }
+    }
+
+    private void acknowledgeAllButWithheld(long upTo, long consumerSequence) {
+        for (long sequence : pendingUpTo(upTo)) {
+            int entry = pending.find(sequence);
+            if (entry != PendingMessages.NONE
+                    && !isUndelivered(entry)
+                    && !context.withheld.wasSentAfter(sequence, consumerSequence)) {
+                context.misses.acknowledged(sequence, sequence);
+                state.ack(entry);
+                hasAcked = true;
+                context.done(sequence);
+            }
         }
     }
 

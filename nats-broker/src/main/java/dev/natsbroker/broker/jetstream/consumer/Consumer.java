@@ -82,17 +82,29 @@ public final class Consumer implements StreamListener {
         this.redelivery = new Redelivery(context, extensions, advisories, schedule);
         this.answers = new DoubleAcks(context);
         AckCheck check = new AckCheck(context);
+        DeniedMessages denied = new DeniedMessages(context, extensions, requests, push, schedule);
         this.inbound = new ConsumerInbound(
                 context,
                 statuses,
                 requests,
                 push,
                 flowControl,
+                denied,
                 schedule,
                 next -> new AckTracker(context, extensions, redelivery, advisories, check, answers, next));
         this.acks = inbound.acks();
         this.delivery = new Delivery(
-                context, extensions, pendingCount, redelivery, requests, group, push, check, schedule, ackScope);
+                context,
+                extensions,
+                pendingCount,
+                redelivery,
+                requests,
+                group,
+                push,
+                check,
+                denied,
+                schedule,
+                ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);

@@ -44,6 +44,7 @@ final class ConsumerContext {
     final Nuid nuid;
     final ProgressTracker progress;
     final Misses misses;
+    final WithheldMessages withheld = new WithheldMessages();
 
     /** Whether the stream reports each matching message that it stores, and no others. */
     boolean isIndexed;
@@ -109,6 +110,14 @@ final class ConsumerContext {
     /** Whether deliveries wait for an acknowledgement. */
     boolean isAcked() {
         return config.ackPolicy() != AckPolicy.NONE;
+    }
+
+    /**
+     * Whether a message that a reader is denied waits for another. An ordered consumer or a watch has no other reader, and takes nothing away from
+     * the stream, so it goes on without the message.
+     */
+    boolean keepsDenied() {
+        return isAcked() || config.isDurable();
     }
 
     /** Whether clients acknowledge messages on their reply subjects. */

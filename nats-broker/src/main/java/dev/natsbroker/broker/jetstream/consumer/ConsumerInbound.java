@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.message.DenialNotice;
 import dev.natsbroker.broker.message.Message;
 import java.util.function.Function;
 
@@ -10,6 +11,7 @@ final class ConsumerInbound {
     private final PullRequests requests;
     private final PushDelivery push;
     private final FlowControl flowControl;
+    private final DeniedMessages denied;
     private final Runnable schedule;
     private final AckTracker acks;
     private boolean hasAcks;
@@ -21,6 +23,7 @@ final class ConsumerInbound {
             PullRequests requests,
             PushDelivery push,
             FlowControl flowControl,
+            DeniedMessages denied,
             Runnable schedule,
             Function<AckTracker.NextTaker, AckTracker> acks) {
         this.context = context;
@@ -28,6 +31,7 @@ final class ConsumerInbound {
         this.requests = requests;
         this.push = push;
         this.flowControl = flowControl;
+        this.denied = denied;
         this.schedule = schedule;
         this.acks = acks.apply(this::requestNext);
     }
@@ -45,7 +49,12 @@ final class ConsumerInbound {
 
     /** Processes an ack whose subject names this consumer. */
     void receiveAck(Message message) {
-        if (context.isOpen && context.hasAckSubjects() && !context.consumerStore.hasFailed() && acks.take(message)) {
+        if (!context.isOpen || context.consumerStore.hasFailed()) {
+            return;
+        }
+        if (DenialNotice.isOne(message)) {
+            denied.receive(message);
+        } else if (context.hasAckSubjects() && acks.take(message)) {
             hasAcks = true;
             schedule.run();
         }

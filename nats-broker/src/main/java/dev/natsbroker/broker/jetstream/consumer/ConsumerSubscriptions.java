@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.DenialNotice;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,8 @@ final class ConsumerSubscriptions {
         subscriptions.add(context.host.serve("$JS.API.CONSUMER.MSG.NEXT." + name, null, next));
         if (context.hasAckSubjects()) {
             add("$JS.ACK." + name + ".>", acks);
+        } else if (context.keepsDenied()) {
+            add("$JS.ACK." + name + ".*.*.*.*.*" + DenialNotice.SUFFIX, acks);
         }
         if (context.config().flowControl()) {
             add("$JS.FC." + name + ".*", flowControl);

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers messages in rounds, to pull requests or to the deliver subject: redeliveries first, then deferred and new messages. Owned by the lane. */
+/** Delivers messages in rounds, to pull requests or to the deliver subject: withheld messages and redeliveries first, then deferred and new ones. Owned by the lane. */
 final class Delivery {
     /** Why a round has ended. */
     enum End {
@@ -35,6 +35,9 @@ final class Delivery {
 
     /** For the pull requests of an MQTT shared subscription. Its {@code max_ack_pending} is that of one member, who could use it up. */
     private static final int SHARED_PENDING_MAX = 100_000;
+
+    /** Takes the place of {@code max_ack_pending} for the withheld messages of a consumer without acks. */
+    private static final int UNACKED_WITHHELD_MAX = 1_000;
 
     private final ConsumerContext context;
     private final ConsumerExtensions extensions;
@@ -70,6 +73,7 @@ final class Delivery {
             PriorityGroup group,
             PushDelivery push,
             AckCheck check,
+            DeniedMessages denied,
             Runnable onPaced,
             @Nullable String ackScope) {
         this.context = context;
@@ -82,7 +86,7 @@ final class Delivery {
         this.group = group;
         this.push = push;
         this.check = check;
-        this.denied = new DeniedMessages(context);
+        this.denied = denied;
         this.writer = new DeliveryWriter(context, ackScope);
         this.replayDelay = new ReplayDelay(context);
         this.onPaced = onPaced;
@@ -102,6 +106,7 @@ final class Delivery {
 
     void stop() {
         replayTimer.cancel();
+        denied.stop();
     }
 
     /** Delivers what can be delivered, up to a limit. */
@@ -133,7 +138,7 @@ final class Delivery {
         try {
             End end = null;
             while (end == null && budget > 0) {
-                end = isPush && requests.isEmpty() ? pushOne() : pullOne();
+                end = deliverOne(isPush && requests.isEmpty());
             }
             return end == null ? End.YIELDED : end;
         } finally {
@@ -149,60 +154,106 @@ final class Delivery {
         return pending.queuedCount() + Math.max(0, max > 0 ? Math.min(fresh, max - context.ackPending()) : fresh);
     }
 
-    private @Nullable End pullOne() {
-        if (requests.isEmpty()) {
+    /** A reader that was denied a message tries the withheld ones only when there is no other, or each of its requests would try them all. */
+    private @Nullable End deliverOne(boolean isPush) {
+        if (isPush ? !push.hasSpace() : requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
-        End end = peek(context.config().isPush() ? SHARED_PENDING_MAX : context.maxAckPending());
-        if (end != null) {
-            return end;
-        }
-        int denials = 0;
-        while (true) {
-            long size = prepare();
-            PullRequest request = requests.next(size, available(), nowNanos);
-            if (request == null) {
-                return requests.isEmpty() ? null : End.DRAINED;
+        Reader reader = peekWithheld(isPush, false);
+        if (reader == null) {
+            End end = peek(pendingMax(isPush));
+            if (end == null) {
+                return isPush ? push() : pullByNext();
             }
-            if (isTooEarly(size)) {
-                return End.PACED;
-            }
-            if (group.isPinning()) {
-                writer.addPin(group.pin());
-            }
-            boolean isPacked = writer.pack(request, message, size, request.messagesLeft > 1 && mayMoreFollow());
-            Outcome outcome = isPacked ? Outcome.RECEIVED : writer.send(request.reply, message);
-            if (outcome == Outcome.RECEIVED) {
-                budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
-                denied.endRun();
-                delivered();
-                requests.served(request, size, nowNanos);
-                afterDelivery();
-                return null;
-            }
-            if (outcome == Outcome.NO_RECEIVER) {
-                requests.lost(request);
-            } else if (outcome == Outcome.TOO_LARGE) {
-                requests.lost(request); // the status has ended it for its client
-                if (passTooLarge()) {
-                    return null;
-                }
-            } else if (++denials >= requests.passOver(request)) {
-                skipDenied();
-                requests.skipped(request);
-                return null;
+            reader = peekWithheld(isPush, true);
+            if (reader == null) {
+                return end;
             }
         }
+        return reader instanceof PullRequest request ? pull(request, prepare()) : push();
     }
 
-    private @Nullable End pushOne() {
-        if (!push.hasSpace()) {
-            return End.NO_RECEIVER;
+    private long pendingMax(boolean isPush) {
+        if (!context.isAcked()) {
+            return UNACKED_WITHHELD_MAX;
         }
-        End end = peek(context.maxAckPending());
-        if (end != null) {
-            return end;
+        return !isPush && context.config().isPush() ? SHARED_PENDING_MAX : context.maxAckPending();
+    }
+
+    /** Finds a withheld message, and returns the reader to offer it to. */
+    private @Nullable Reader peekWithheld(boolean isPush, boolean wasDenied) {
+        if (!denied.areOffered()) {
+            return null;
         }
+        if (isPush) {
+            return peekWithheld(push.reader(), wasDenied) ? push.reader() : null;
+        }
+        for (PullRequest request : requests.waiting()) {
+            if (peekWithheld(request, wasDenied) && requests.takes(request, prepare(), available(), nowNanos)) {
+                return request;
+            }
+        }
+        return null;
+    }
+
+    private boolean peekWithheld(Reader reader, boolean wasDenied) {
+        if (wasDenied != (reader.deniedSubject != null)) {
+            return false;
+        }
+        for (long sequence = context.withheld.nextFor(reader);
+                sequence != 0;
+                sequence = context.withheld.nextFor(reader)) {
+            boolean exists = context.read(sequence, message);
+            entry = pending.find(sequence);
+            if (entry == PendingMessages.NONE) {
+                context.withheld.remove(sequence);
+            } else if (exists) {
+                return true;
+            } else {
+                redelivery.gone(entry);
+            }
+        }
+        return false;
+    }
+
+    private @Nullable End pullByNext() {
+        long size = prepare();
+        PullRequest request = requests.next(size, available(), nowNanos);
+        if (request == null) {
+            return requests.isEmpty() ? null : End.DRAINED;
+        }
+        return pull(request, size);
+    }
+
+    private @Nullable End pull(PullRequest request, long size) {
+        if (isTooEarly(size)) {
+            return End.PACED;
+        }
+        if (group.isPinning()) {
+            writer.addPin(group.pin());
+        }
+        boolean isPacked = writer.pack(request, message, size, request.messagesLeft > 1 && mayMoreFollow());
+        Outcome outcome = isPacked ? Outcome.RECEIVED : writer.send(request.reply, message);
+        if (outcome == Outcome.RECEIVED) {
+            budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
+            delivered();
+            requests.served(request, size, nowNanos);
+            afterDelivery();
+        } else if (outcome == Outcome.DENIED) {
+            deniedTo(request);
+            if (!context.keepsDenied()) {
+                requests.skipped(request);
+            }
+        } else {
+            requests.lost(request); // its client is gone, or the status for the size has ended it
+            if (outcome == Outcome.TOO_LARGE) {
+                withholdTooLarge();
+            }
+        }
+        return null;
+    }
+
+    private @Nullable End push() {
         long size = prepare();
         if (isTooEarly(size)) {
             return End.PACED;
@@ -214,47 +265,54 @@ final class Delivery {
             return End.NO_RECEIVER;
         }
         if (outcome == Outcome.DENIED) {
-            skipDenied();
+            deniedTo(push.reader());
             return null;
         }
         if (outcome == Outcome.TOO_LARGE) {
-            return passTooLarge() ? null : pause(TOO_LARGE_PAUSE_NANOS);
+            return withholdTooLarge() ? null : pause(TOO_LARGE_PAUSE_NANOS);
         }
         budget -= PACKED_PER_SINGLE;
         long counted = writer.size(target, message);
-        denied.endRun();
         delivered();
         push.sent(counted, nowNanos);
         afterDelivery();
         return null;
     }
 
-    /**
-     * A denied message counts as a delivery that gets no ack, as it does when another server denies it. Without acks it is left in the stream,
-     * and takes no consumer sequence: an ordered consumer would start again at the gap, for ever.
-     */
-    private void skipDenied() {
-        budget -= PACKED_PER_SINGLE;
-        denied.add(message);
-        if (context.isAcked()) {
-            delivered();
+    /** A message that is skipped takes no consumer sequence: an ordered consumer would start again at the gap, for ever. */
+    private void deniedTo(Reader reader) {
+        denied.add(reader, message.sequence(), DeadLetter.subjectOf(message));
+        if (context.keepsDenied()) {
+            withhold();
         } else {
+            budget -= PACKED_PER_SINGLE;
             pendingCount.delivered();
             context.cursor.pass(message.sequence());
         }
     }
 
-    /**
-     * With explicit acks, a message that is too large for a receiver counts as a delivery that gets no ack. Any other consumer stays at it,
-     * because passing it, or a later ack, would be final. Returns whether it is passed.
-     */
-    private boolean passTooLarge() {
+    /** Returns false if the consumer stays at the message instead, as one without explicit acks does: a mirror needs its messages in order. */
+    private boolean withholdTooLarge() {
         if (context.config().ackPolicy() != AckPolicy.EXPLICIT) {
             return false;
         }
-        budget -= PACKED_PER_SINGLE;
-        delivered();
+        withhold();
+        denied.pause();
         return true;
+    }
+
+    private void withhold() {
+        budget -= PACKED_PER_SINGLE;
+        long sequence = message.sequence();
+        if (isAgain()) {
+            state.deliverAgain(entry, epochNanos); // a deferred message has the count of its next delivery
+        }
+        denied.withhold(sequence, DeadLetter.subjectOf(message));
+        if (entry == PendingMessages.NONE) {
+            extensions.activeOrder().delivered(pending.find(sequence));
+            pendingCount.delivered();
+            context.cursor.pass(sequence);
+        }
     }
 
     private End pause(long nanos) {
@@ -278,7 +336,7 @@ final class Delivery {
         if (order != null && order.lacksKey()) {
             return End.STALLED;
         }
-        if (maxAckPending > 0 && context.ackPending() >= maxAckPending) {
+        if (maxAckPending > 0 && context.ackPending() + context.withheld.waitingCount() >= maxAckPending) {
             if (peekDespiteHeld(maxAckPending)) {
                 return null;
             }
@@ -339,7 +397,7 @@ final class Delivery {
     }
 
     private long prepare() {
-        long deliveries = isAgain() ? pending.deliveries(entry) + 1L : 1;
+        long deliveries = entry == PendingMessages.NONE ? 1 : pending.deliveries(entry) + (isAgain() ? 1L : 0);
         long undelivered = pendingCount.value() + pending.deferredCount();
         long left = isAgain() ? undelivered : Math.max(0, undelivered - 1);
         return writer.prepare(message, deliveries, left);
@@ -374,9 +432,15 @@ final class Delivery {
             redelivery.delivered(pending.deliveries(entry), nowNanos);
         } else if (entry != PendingMessages.NONE) {
             state.release(entry, epochNanos);
-            redelivery.delivered(1, nowNanos);
+            redelivery.delivered(pending.deliveries(entry), nowNanos);
+            // Without explicit acks, each deferred message was withheld, if only before a restart.
+            if (context.withheld.isWaiting(message.sequence())
+                    || context.config().ackPolicy() != AckPolicy.EXPLICIT) {
+                context.withheld.sent(message.sequence(), state.deliveredConsumer());
+            }
         } else {
-            state.deliver(message.sequence(), epochNanos, context.isAcked());
+            // Without an entry, the message would take the ack floor past withheld ones.
+            state.deliver(message.sequence(), epochNanos, context.isAcked() || pending.pendingCount() > 0);
             entry = pending.find(message.sequence());
             KeyOrder order = extensions.order();
             if (order != null) {
@@ -396,6 +460,9 @@ final class Delivery {
     /** The last step, because it may change the store. */
     private void afterDelivery() {
         if (context.config().ackPolicy() == AckPolicy.NONE) {
+            if (entry != PendingMessages.NONE) {
+                state.ack(entry);
+            }
             context.done(message.sequence());
         }
     }

@@ -1,50 +1,143 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.message.DenialNotice;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Counts the messages that a consumer skips because its receivers may not see their subjects. Owned by the lane. */
+/** {@linkplain WithheldMessages Withholds} the messages that this server or another has denied to a reader, and reports that. Owned by the lane. */
 final class DeniedMessages {
-    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ConsumerContext context;
+    private final ConsumerExtensions extensions;
+    private final PullRequests requests;
+    private final PushDelivery push;
+    private final Runnable schedule;
+    private final ResettableTimer retry;
+    private boolean isPaused;
+    private long nextStallReportNanos;
+    private long nextPushReportNanos;
 
-    /** The denials since a message was last received. */
-    private long run;
-
-    private boolean hasLoggedStall;
-    private long stallLoggedNanos;
-
-    DeniedMessages(ConsumerContext context) {
+    DeniedMessages(
+            ConsumerContext context,
+            ConsumerExtensions extensions,
+            PullRequests requests,
+            PushDelivery push,
+            Runnable schedule) {
         this.context = context;
+        this.extensions = extensions;
+        this.requests = requests;
+        this.push = push;
+        this.schedule = schedule;
+        this.retry = new ResettableTimer(context.timers, context.clock, this::retry);
+        this.nextStallReportNanos = context.clock.nanoTime();
+        this.nextPushReportNanos = nextStallReportNanos;
     }
 
-    void add(StoredMessage message) {
-        run++;
+    /** Whether withheld messages are to be offered to readers. */
+    boolean areOffered() {
+        return context.withheld.waitingCount() > 0 && !isPaused;
+    }
+
+    /** Offers none for a while. A message that has ended a pull request would end the next one too, and its client would get no other. */
+    void pause() {
+        isPaused = true;
+    }
+
+    /** Takes back the last delivery of a message. */
+    void withhold(long sequence, String subject) {
+        extensions.activeOrder();
+        int entry = context.state.pending().find(sequence);
+        if (entry == PendingMessages.NONE || !context.state.pending().isDeferred(entry)) {
+            context.state.defer(sequence);
+        }
+        context.withheld.add(sequence, subject);
+        retry.in(RETRY_NANOS);
+    }
+
+    /** Records that {@code reader} was denied a message. */
+    void add(Reader reader, long sequence, String subject) {
+        boolean isKept = context.keepsDenied();
         context.refused(
                 Level.WARN,
                 RefusalCause.DELIVERY_DENIED,
-                "skips message " + message.sequence() + ": the permissions of its receiver deny "
-                        + Subjects.quote(DeadLetter.subjectOf(message))
-                        + ". Allow the subject, or exclude it by the consumer's filter");
+                (isKept ? "withholds" : "skips") + " message " + sequence + ": the permissions of its receiver deny "
+                        + Subjects.quote(subject) + ". Allow the subject, or exclude it by the consumer's filter");
+        if (isKept) {
+            reader.denied(sequence, subject);
+            long now = context.clock.nanoTime();
+            if (reader == push.reader() && now - nextPushReportNanos >= 0) {
+                nextPushReportNanos = now + REPORT_NANOS;
+                push.reportDenial();
+            }
+        }
     }
 
-    /** A message was received. */
-    void endRun() {
-        run = 0;
+    /** Processes a {@link DenialNotice}. */
+    void receive(Message notice) {
+        AckReply delivery = new AckReply();
+        StoredMessage message = new StoredMessage();
+        if (!context.keepsDenied()
+                || !delivery.read(
+                        notice.buffer(), notice.subjectOffset(), notice.subjectLength() - DenialNotice.SUFFIX.length())
+                || !isLast(delivery)
+                || !context.read(delivery.streamSequence, message)
+                || message.timeNanos() != delivery.timeNanos
+                || !context.filter().matches(message.buffer(), message.subjectOffset(), message.subjectLength())) {
+            return;
+        }
+        String subject = DeadLetter.subjectOf(message);
+        withhold(delivery.streamSequence, subject);
+        Reader reader = readerAt(DenialNotice.inboxOf(notice));
+        if (reader == null) {
+            pause();
+        } else {
+            add(reader, delivery.streamSequence, subject);
+        }
+        schedule.run();
     }
 
-    /** The consumer has reached {@code max_ack_pending}. If denied messages fill all of that, they make a run, at the latest when they come again. */
+    private @Nullable Reader readerAt(byte[] inbox) {
+        if (inbox.length == 0) {
+            return null;
+        }
+        return context.config().isPush() ? push.reader() : requests.takeBack(inbox);
+    }
+
+    private boolean isLast(AckReply delivery) {
+        PendingMessages pending = context.state.pending();
+        int entry = pending.find(delivery.streamSequence);
+        if (entry == PendingMessages.NONE) {
+            return !context.isAcked() && delivery.streamSequence <= context.state.deliveredStream();
+        }
+        return pending.awaitsAck(entry) && pending.deliveries(entry) == delivery.deliveries;
+    }
+
+    /** The consumer has reached {@code max_ack_pending}. */
     void stalled(long maxAckPending, long nowNanos) {
-        if (run >= maxAckPending && (!hasLoggedStall || nowNanos - stallLoggedNanos >= PAUSE_NANOS)) {
-            hasLoggedStall = true;
-            stallLoggedNanos = nowNanos;
+        if (context.withheld.waitingCount() >= maxAckPending && nowNanos - nextStallReportNanos >= 0) {
+            nextStallReportNanos = nowNanos + REPORT_NANOS;
             context.warn(
                     "delivers no new messages: its max_ack_pending of " + maxAckPending
-                            + " is used up by messages that its receivers are denied. Allow their subjects, or set max_deliver");
+                            + " is used up by messages that are withheld from its receivers. Let a user read them who may, or exclude them by its filter");
         }
+    }
+
+    private void retry() {
+        isPaused = false;
+        push.reader().forgetDenials();
+        requests.forgetDenials();
+        schedule.run();
+    }
+
+    void stop() {
+        retry.cancel();
     }
 }

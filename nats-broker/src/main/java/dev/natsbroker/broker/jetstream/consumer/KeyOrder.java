@@ -129,7 +129,7 @@ final class KeyOrder {
         } catch (MissingMessageException e) {
             lacksKey = true;
         }
-        context.state.onSettled(rules.length == 0 ? null : this::settle);
+        context.state.onSettled(this::settle);
     }
 
     /** Goes by sequences, because reading a damaged message can remove it. */
@@ -165,6 +165,7 @@ final class KeyOrder {
         keys.clear();
         nodes.clear();
         ready.clear();
+        context.withheld.clear();
         for (Key key : settled) {
             key.active = 0;
             key.unlink();
@@ -271,7 +272,10 @@ final class KeyOrder {
         isLimitReported = isLimitReported && pending.deferredCount() > context.maxAckPending() / 2;
         for (; !ready.isEmpty(); ready.removeFirst()) {
             int entry = pending.find(ready.firstSequence());
-            if (entry != NONE && pending.isDeferred(entry) && !nodeOf(entry).isLinked()) {
+            if (entry != NONE
+                    && pending.isDeferred(entry)
+                    && !nodeOf(entry).isLinked()
+                    && !context.withheld.isWaiting(pending.sequence(entry))) {
                 return entry;
             }
         }
@@ -279,6 +283,10 @@ final class KeyOrder {
     }
 
     private void settle(int entry) {
+        context.withheld.remove(pending.sequence(entry));
+        if (rules.length == 0) {
+            return;
+        }
         Node node = nodeOf(entry);
         if (node.isLinked()) {
             node.unlink();

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A MSG.NEXT request and its remaining budget. Times are from the monotonic clock. Owned by the lane. */
-final class PullRequest {
+final class PullRequest extends Reader {
     static final int LOWEST_PRIORITY = Integer.MAX_VALUE;
 
     final byte[] reply;
@@ -40,6 +40,12 @@ final class PullRequest {
         this.messagesLeft = asked.batch;
         this.bytesLeft = asked.maxBytes;
         this.pin = asked.id;
+    }
+
+    /** A gateway removes its prefix from the reply subject. */
+    boolean isAnsweredAt(byte[] inbox) {
+        return reply.length >= inbox.length
+                && Arrays.equals(reply, reply.length - inbox.length, reply.length, inbox, 0, inbox.length);
     }
 
     boolean isExpired(long nowNanos) {

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ final class PullRequests {
     private final PendingCount pendingCount;
     private final RequestRing ring = new RequestRing();
     private final Turns turns = new Turns();
-    private final RecentInboxes recent = new RecentInboxes();
+    private final RecentRequests recent = new RecentRequests();
     private final ResettableTimer alarm;
     /** The request whose turn has begun, and is not over. */
     private @Nullable PullRequest current;
@@ -72,14 +73,19 @@ final class PullRequests {
 
     /** The reply subjects of the waiting requests, and of the last ones that have ended. */
     List<String> inboxes() {
-        List<byte[]> replies = new ArrayList<>(recent.all());
-        for (PullRequest request = ring.head(); request != null; request = request.next) {
-            replies.add(request.reply);
-        }
-        return replies.stream()
-                .map(inbox -> new String(inbox, StandardCharsets.UTF_8))
+        return Stream.concat(recent.all().stream(), waiting().stream())
+                .map(request -> new String(request.reply, StandardCharsets.UTF_8))
                 .distinct()
                 .toList();
+    }
+
+    /** A copy of the waiting requests, in the order in which they are served. */
+    List<PullRequest> waiting() {
+        List<PullRequest> waiting = new ArrayList<>(ring.size());
+        for (PullRequest request = ring.head(); request != null; request = request.next) {
+            waiting.add(request);
+        }
+        return waiting;
     }
 
     /** Accepts a request; returns whether it is now waiting, so that a delivery may be possible. */
@@ -107,7 +113,7 @@ final class PullRequests {
     }
 
     private boolean add(PullRequest request, long nowNanos) {
-        recent.add(request.reply);
+        recent.add(request);
         request.importer = context.host.publisher().interestBehind(request.reply);
         if (context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED) {
             ring.addByPriority(request);
@@ -180,7 +186,10 @@ final class PullRequests {
         if (available == 0) {
             return asked.expiresNanos == 0 ? "404 No Messages" : null;
         }
-        return available < check(false, nowNanos) ? "408 Requests Pending" : null;
+        // Requests that wait beside withheld messages will not take those.
+        return context.withheld.waitingCount() == 0 && available < check(false, nowNanos)
+                ? "408 Requests Pending"
+                : null;
     }
 
     /**
@@ -191,31 +200,41 @@ final class PullRequests {
     @Nullable
     PullRequest next(long size, long available, long nowNanos) {
         int passedOver = 0;
-        PullRequest request = ring.head();
-        while (request != null) {
-            if (request.isExpired(nowNanos)) {
-                expire(request, nowNanos);
-            } else if (request.hasImporterLeft()) {
-                end(request, "408 Interest Expired");
-            } else {
-                PriorityGroup.Verdict verdict = group.verdict(request, available);
-                if (verdict == PriorityGroup.Verdict.WRONG_PIN) {
-                    end(request, "423 Nats-Wrong-Pin-Id");
-                } else if (verdict == PriorityGroup.Verdict.PASS_OVER) {
-                    ring.requeue(request, false);
-                    if (++passedOver >= ring.size()) {
-                        return null;
-                    }
-                } else if (fits(request, size)) {
-                    return request;
-                } else {
-                    end(request, "409 Message Size Exceeds MaxBytes");
-                    group.release(verdict);
+        for (PullRequest request = ring.head(); request != null; request = ring.head()) {
+            if (takes(request, size, available, nowNanos)) {
+                return request;
+            }
+            if (request == ring.head()) {
+                ring.requeue(request, false);
+                if (++passedOver >= ring.size()) {
+                    return null;
                 }
             }
-            request = ring.head();
         }
         return null;
+    }
+
+    /** Whether a waiting request can take the message; terminates it if it can take no other either. */
+    boolean takes(PullRequest request, long size, long available, long nowNanos) {
+        if (request.isExpired(nowNanos)) {
+            expire(request, nowNanos);
+            return false;
+        }
+        if (request.hasImporterLeft()) {
+            end(request, "408 Interest Expired");
+            return false;
+        }
+        PriorityGroup.Verdict verdict = group.verdict(request, available);
+        if (verdict == PriorityGroup.Verdict.WRONG_PIN) {
+            end(request, "423 Nats-Wrong-Pin-Id");
+        } else if (verdict != PriorityGroup.Verdict.PASS_OVER) {
+            if (fits(request, size)) {
+                return true;
+            }
+            end(request, "409 Message Size Exceeds MaxBytes");
+            group.release(verdict);
+        }
+        return false;
     }
 
     private static boolean fits(PullRequest request, long size) {
@@ -274,10 +293,40 @@ final class PullRequests {
         turns.clear();
     }
 
-    /** Gives the others their turn, because this request may not get the message; returns how many requests there are. */
-    int passOver(PullRequest request) {
-        requeue(request);
-        return ring.size();
+    /**
+     * Credits a request with a message that has not reached its client, who still waits for it.
+     *
+     * @return null if the request is not known any more, or if the message has ended it for the client
+     */
+    @Nullable
+    PullRequest takeBack(byte[] inbox) {
+        PullRequest request = Stream.concat(waiting().stream(), recent.all().stream())
+                .filter(each -> each.delivered > 0 && each.isAnsweredAt(inbox))
+                .findFirst()
+                .orElse(null);
+        if (request == null || (request.messagesLeft <= 0 && request.asked.maxBytes > 0)) {
+            return null;
+        }
+        request.delivered--;
+        if (request.messagesLeft++ <= 0) {
+            request.messagesLeft = 1; // a request without a batch size has one message
+            ring.addLast(request);
+            requeue(request);
+            setAlarm(request);
+        }
+        return request;
+    }
+
+    /** For the requests that do not expire; the others are replaced by their clients. */
+    void forgetDenials() {
+        waiting().stream().filter(request -> request.asked.expiresNanos == 0).forEach(Reader::forgetDenials);
+    }
+
+    /** Precedes the usual status, from which clients learn that the request has ended. One that got messages is not made to fail. */
+    private void reportDenial(PullRequest request) {
+        if (request.deniedSubject != null && request.delivered == 0) {
+            statuses.denied(request.reply);
+        }
     }
 
     /** Charges a request with a message that was skipped because it was denied. */
@@ -324,6 +373,7 @@ final class PullRequests {
                 expire(request, nowNanos);
             } else if (request.asked.noWait && isOver(request, drained, nowNanos)) {
                 ring.remove(request);
+                reportDenial(request);
                 statuses.send(request.reply, "404 No Messages");
             } else if (request.hasImporterLeft()
                     || !context.host.publisher().hasInterest(request.reply, 0, request.reply.length)) {
@@ -357,6 +407,7 @@ final class PullRequests {
     /** A waiting request counts as activity until it expires. */
     private void expire(PullRequest request, long nowNanos) {
         lastActiveNanos = nowNanos;
+        reportDenial(request);
         end(request, "408 Request Timeout");
     }
 

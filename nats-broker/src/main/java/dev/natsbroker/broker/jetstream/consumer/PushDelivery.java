@@ -21,6 +21,7 @@ final class PushDelivery {
     private final Runnable onOpen;
     private final ResettableTimer look;
     private final ResettableTimer heartbeat;
+    private final Reader reader = new Reader();
     private byte[] target = {};
     private byte @Nullable [] group;
     private boolean open;
@@ -73,6 +74,7 @@ final class PushDelivery {
     }
 
     private void interestChanged() {
+        reader.forgetDenials();
         look.cancel();
         lookNanos = LOOK_MIN_NANOS;
         isOpen();
@@ -107,6 +109,14 @@ final class PushDelivery {
 
     boolean hasSpace() {
         return open && flowControl.hasSpace();
+    }
+
+    Reader reader() {
+        return reader;
+    }
+
+    void reportDenial() {
+        statuses.denied(target);
     }
 
     byte[] target() {

@@ -1,27 +1,31 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
-/** The reply subjects of a consumer's last pull requests. A client that is busy with its batch has no request waiting. Owned by the lane. */
-final class RecentInboxes {
+/** A consumer's last pull requests. A client that is busy with its batch has no request waiting. Owned by the lane. */
+final class RecentRequests {
 
     private static final int SIZE = 32;
-    private static final byte[][] NONE = {};
+    private static final PullRequest[] NONE = {};
 
-    private byte[][] inboxes = NONE;
+    private PullRequest[] requests = NONE;
     private int next;
 
-    void add(byte[] inbox) {
-        if (inboxes == NONE) { // a push consumer never needs them
-            inboxes = new byte[SIZE][];
+    void add(PullRequest request) {
+        if (requests == NONE) { // a push consumer never needs them
+            requests = new PullRequest[SIZE];
         }
-        inboxes[next] = inbox;
+        requests[next] = request;
         next = (next + 1) % SIZE;
     }
 
-    List<byte[]> all() {
-        return Arrays.stream(inboxes).filter(Objects::nonNull).toList();
+    /** The newest comes first. */
+    List<PullRequest> all() {
+        return IntStream.rangeClosed(1, requests.length)
+                .mapToObj(age -> requests[Math.floorMod(next - age, SIZE)])
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

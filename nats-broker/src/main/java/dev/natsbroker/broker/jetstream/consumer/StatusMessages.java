@@ -31,6 +31,11 @@ final class StatusMessages {
         publish(subject, 0, subject.length, null);
     }
 
+    /** Says why messages do not arrive. It does not name their subjects, which the client may not see. */
+    void denied(byte[] subject) {
+        send(subject, "403 Permissions Violation: the user is denied the subjects of waiting messages");
+    }
+
     /** Responds to a pull request that is not accepted. It is counted, unless it only finds no message or is no longer the pinned client's. */
     void reject(byte[] subject, int offset, int length, String line) {
         if (!line.startsWith("404") && !line.startsWith("408") && !line.startsWith("423")) {

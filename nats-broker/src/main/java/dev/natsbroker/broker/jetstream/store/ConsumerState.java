@@ -113,7 +113,7 @@ public final class ConsumerState implements DurableState {
         onSettled = listener;
     }
 
-    /** Records that a new or redriven message is delivered later; returns its entry. */
+    /** Records that a message is delivered later, with the delivery count that it has now; returns its entry. */
     public int defer(long sequence) {
         extended();
         effects.record(ConsumerEffects.DEFERRED, sequence);

@@ -86,7 +86,7 @@ public final class PendingMessages {
         return deferred;
     }
 
-    /** Whether it waits for its first delivery, although the consumer has passed it. Its consumer sequence is a lower bound. */
+    /** Whether it waits for its first delivery or is withheld, although the consumer has passed it. Its consumer sequence is a lower bound. */
     public boolean isDeferred(int entry) {
         return places[entry] == DEFERRED;
     }

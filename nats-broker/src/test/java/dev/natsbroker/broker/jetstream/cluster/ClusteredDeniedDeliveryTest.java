@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
-import io.nats.client.Subscription;
+import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,7 @@ class ClusteredDeniedDeliveryTest {
             %s""";
 
     @Test
-    void shouldGoOnAndWarnOnTheServerOfTheUser(@TempDir Path folder) throws Exception {
+    void shouldGoOnAndKeepTheMessageWhereverTheUserIs(@TempDir Path folder) throws Exception {
         try (ReplicatedCluster cluster = new ReplicatedCluster(folder)) {
             SERVERS.forEach(name ->
                     cluster.startWith(name, CONF.formatted(name, cluster.storeOf(name), cluster.clusterBlock())));
@@ -35,19 +36,40 @@ class ClusteredDeniedDeliveryTest {
             owner.publish("open", "2");
 
             for (String server : SERVERS) {
-                owner.consumer("s", server);
-                Subscription inbox = cluster.connect(server, "limited").pull("s", server, "{\"batch\":2}");
+                ClusterClient limited = cluster.connect(server, "limited");
+                for (String policy : List.of("explicit", "all", "none")) {
+                    String name = server + policy;
+                    owner.ok(
+                            "CONSUMER.CREATE.s." + name,
+                            "{'stream_name':'s','config':{'durable_name':'%s','ack_policy':'%s','max_deliver':1}}"
+                                    .formatted(name, policy));
 
-                assertThat(new String(inbox.nextMessage(Await.LIMIT).getData(), UTF_8))
-                        .isEqualTo("2");
-                assertThat(owner.ok("CONSUMER.INFO.s." + server, "")
-                                .path("num_ack_pending")
-                                .asInt())
-                        .isEqualTo(2);
+                    Message open = limited.pull("s", name, "{\"batch\":1}").nextMessage(Await.LIMIT);
+                    assertThat(new String(open.getData(), UTF_8)).isEqualTo("2");
+                    if (!policy.equals("none")) {
+                        open.ackSync(Await.LIMIT);
+                    }
+                    assertThat(limited.pull("s", name, "{\"no_wait\":true}")
+                                    .nextMessage(Await.LIMIT)
+                                    .getStatus()
+                                    .getCode())
+                            .isEqualTo(403);
+
+                    Message secret = owner.pull("s", name, "{\"batch\":1}").nextMessage(Await.LIMIT);
+                    assertThat(secret.getSubject()).isEqualTo("secret.x");
+                    assertThat(secret.metaData().deliveredCount()).isOne();
+                }
             }
             assertThat(cluster.log())
                     .filteredOn(line -> line.contains("\"secret.x\" is not delivered"))
-                    .hasSize(3);
+                    .hasSizeGreaterThanOrEqualTo(3);
+            for (String asset : List.of("STREAM.%s.s", "CONSUMER.%s.s.S1all")) {
+                owner.ask(
+                        "$BROKER.API." + asset.formatted("SILENCE"),
+                        new Headers(),
+                        "{'kind':'permission_denied','reason':'meant so'}");
+                assertThat(owner.ok(asset.formatted("INFO"), "").toString()).contains("meant so");
+            }
         }
     }
 }

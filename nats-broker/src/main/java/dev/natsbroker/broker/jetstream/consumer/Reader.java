@@ -1,0 +1,24 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import org.jspecify.annotations.Nullable;
+
+/** A pull request, or the subscribers of a push consumer, with what they were denied. Owned by the lane. */
+sealed class Reader permits PullRequest {
+    /** Withheld messages up to this sequence are not offered to it again. */
+    long deniedSequence;
+
+    /** The subject that it was denied last; null if there is none. */
+    @Nullable
+    String deniedSubject;
+
+    final void denied(long sequence, String subject) {
+        deniedSequence = Math.max(deniedSequence, sequence);
+        deniedSubject = subject;
+    }
+
+    /** Permissions and subscribers can change. */
+    final void forgetDenials() {
+        deniedSequence = 0;
+        deniedSubject = null;
+    }
+}
