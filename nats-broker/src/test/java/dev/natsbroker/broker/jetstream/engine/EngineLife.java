@@ -197,6 +197,9 @@ final class EngineLife implements AutoCloseable {
                 new MessageSink() {
                     @Override
                     public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
+                        if (FaultyServers.denies(message, batch)) {
+                            return false;
+                        }
                         hear(message);
                         return true;
                     }

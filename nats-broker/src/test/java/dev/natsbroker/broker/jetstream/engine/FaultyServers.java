@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.SenderInfo;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,28 @@ import tools.jackson.databind.JsonNode;
 
 /** Simulated servers for a model to work on. JSON is written with single quotes. */
 public interface FaultyServers {
+    /** How the inboxes of a client begin whose permissions deny {@link #SECRET}. */
+    String DENIED_INBOX = "_R.denied.";
+
+    String SECRET = "jobs.secret";
+
+    /** Refuses a delivery as the connection of that client would. */
+    static boolean denies(Message message, DeliveryBatch batch) {
+        boolean isDenied =
+                new String(message.shownBuffer(), message.shownOffset(), message.shownLength(), StandardCharsets.UTF_8)
+                                .equals(SECRET)
+                        && new String(
+                                        message.subjectBuffer(),
+                                        message.subjectOffset(),
+                                        message.subjectLength(),
+                                        StandardCharsets.UTF_8)
+                                .startsWith(DENIED_INBOX);
+        if (isDenied) {
+            batch.denied();
+        }
+        return isDenied;
+    }
+
     /** An answer or a delivery. */
     record Answer(String reply, String headers, String payload) {
         JsonNode json() {

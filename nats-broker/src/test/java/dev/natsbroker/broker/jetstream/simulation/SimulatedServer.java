@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
+import dev.natsbroker.broker.jetstream.engine.FaultyServers;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
@@ -62,6 +63,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,7 +82,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     static final Path STORE = Path.of("/data").toAbsolutePath();
 
-    private static final Pattern SOURCE_SUBJECT = Pattern.compile("\\$JS\\.S\\.\\w+");
+    private static final Pattern SOURCE_SUBJECT = Pattern.compile("\\$JS\\.[SM]\\.\\w+");
     private static final JournalOptions JOURNAL =
             new JournalOptions(8_192, 1_024, 4_096, 8, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
 
@@ -120,6 +122,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     /** When the last message arrives at each server: none overtakes it. */
     private final Map<String, Long> arrivals = new HashMap<>();
 
+    private final Set<String> routedSources = new HashSet<>();
+    private final Set<String> ownSources = new HashSet<>();
     private final HeardLeaders leaders;
     private final Router ofClient;
     private final Lane control;
@@ -206,6 +210,10 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         List.of("dead.>", "_R_.>", "$JS.API.CONSUMER.CREATE.>", "$JSC.R.>", "$JS.FC.>")
                 .forEach(this::route);
         MessageSink replies = (message, subscription, batch) -> {
+            if (FaultyServers.denies(message, batch)) {
+                return false;
+            }
+
             if (isAlive()) {
                 trace("answers", message);
                 client.accept(message);
@@ -217,17 +225,41 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     }
 
     /** Forwards what this server publishes on {@code filter} to the others, as a route does. */
-    private void route(String filter) {
+    private Subscription route(String filter) {
         MessageSink route = (message, subscription, batch) -> {
             if (!isReceiving) {
+                if (filter.contains("CREATE")) {
+                    SOURCE_SUBJECT
+                            .matcher(new String(
+                                    message.buffer(),
+                                    message.bodyOffset(),
+                                    message.bodyLength(),
+                                    StandardCharsets.UTF_8))
+                            .results()
+                            .forEach(each -> ownSources.add(each.group()));
+                }
                 world.servers.values().stream()
                         .filter(other -> other != this && world.connects(this, other))
                         .forEach(other -> other.receiveSoon(copyOf(message), batch.marks()));
             }
             return true;
         };
-        account.interest()
-                .add(new Subscription(route, filter.getBytes(StandardCharsets.UTF_8), null, new byte[] {'2'}));
+        Subscription subscription =
+                new Subscription(route, filter.getBytes(StandardCharsets.UTF_8), null, new byte[] {'2'});
+        account.interest().add(subscription);
+        return subscription;
+    }
+
+    /** A durable consumer takes no other deliver subject while its present one has interest. */
+    private void routeWhileSubscribed(String subject, Subscription route) {
+        if (isAlive()
+                && world.servers.values().stream()
+                        .anyMatch(other ->
+                                other.isAlive() && other.ownSources.contains(subject) && other.listensTo(subject))) {
+            world.after(Duration.ofSeconds(1), Runnable::run, () -> routeWhileSubscribed(subject, route));
+        } else {
+            account.interest().remove(route);
+        }
     }
 
     /** In order, as over a route. */
@@ -237,8 +269,12 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             if (isAlive()) {
                 Matcher source =
                         SOURCE_SUBJECT.matcher(new String(message.view().buffer(), StandardCharsets.UTF_8));
-                if (source.find()) {
-                    route(source.group()); // a push consumer waits for interest in its very subject
+                if (source.find() && !ownSources.contains(source.group()) && routedSources.add(source.group())) {
+                    // A push consumer waits for interest in its very subject, which follows its response.
+                    world.after(
+                            Duration.ofMillis(100),
+                            Runnable::run,
+                            () -> routeWhileSubscribed(source.group(), route(source.group())));
                 }
                 QueueNames names = new QueueNames();
                 if (marks != null) {
