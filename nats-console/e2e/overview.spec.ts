@@ -51,6 +51,27 @@ test('finds a stuck consumer, dead letters and a full stream for each kind of us
   await Promise.all([name, dead].map((each) => jsm.streams.delete(each)));
 });
 
+test('silences a finding, and keeps the other metadata', async ({ page, signIn, connectAs }) => {
+  const nats = await connectAs('app');
+  const jsm = await jetstreamManager(nats, { timeout: 30_000 });
+  const name = unique('0FULL');
+  await jsm.streams.add({ name, max_msgs: 1, discard: 'new', metadata: { team: 'a' } });
+  await jetstream(nats).publish(name);
+  await signIn('app', '/?topic=limits');
+  const item = page.getByRole('listitem').filter({ hasText: `Stream ${name} uses` });
+
+  await item.getByRole('button', { name: 'Silence' }).click();
+  await page.getByLabel('Reason').fill('The first one wins');
+  await page.getByRole('dialog').getByRole('button', { name: 'Silence' }).click();
+  await expect(item).toContainText('Silenced: The first one wins');
+  expect((await jsm.streams.info(name)).config.metadata?.team).toBe('a');
+
+  await item.getByRole('button', { name: 'Unsilence' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Unsilence' }).click();
+  await expect(item).not.toContainText('Silenced:');
+  await jsm.streams.delete(name);
+});
+
 test('a consumer that has failed all its jobs is failing', async ({ page, signIn, connectAs }) => {
   const nats = await connectAs('app');
   const [js, jsm] = [jetstream(nats), await jetstreamManager(nats, { timeout: 30_000 })];

@@ -3,6 +3,7 @@ import { Link } from 'react-router';
 import { type Session, useSession } from '../nats';
 import { Ago, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
 import { type Finding, failures, inOrder, partitionsOf, TOPICS, verdictOf } from './findings';
+import { SilenceButton } from './SilenceButton';
 import { useFindings } from './use-findings';
 
 /** So that a thousand findings of one topic do not hide the others. */
@@ -83,6 +84,7 @@ function Silenced({ findings }: { findings: Finding[] }) {
             <div>
               <Link to={pageAbout(finding, session) ?? '/'}>{finding.title}</Link>
               <p className="muted">Silenced: {finding.reason}</p>
+              <SilenceButton finding={finding} />
             </div>
           </li>
         ))}
@@ -111,6 +113,7 @@ function Item({ finding }: { finding: Finding }) {
             </>
           )}
         </p>
+        <SilenceButton finding={finding} />
       </div>
     </li>
   );

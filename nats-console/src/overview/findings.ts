@@ -32,6 +32,8 @@ export interface Finding {
   cause: string;
   remedy: string;
   since?: string;
+  can_be_silenced?: boolean;
+  silenced_by_stream?: boolean;
   /** Why an operator has silenced it. */
   reason?: string;
   /** The id of the server that has reported it. */
@@ -104,6 +106,11 @@ export function inOrder(findings: Finding[]): Finding[] {
 /** A sentence that names the partitions with a finding, unless its title names the only one. */
 export function partitionsOf({ partitions = [] }: Finding): string {
   return partitions.length > 1 ? `It affects partitions ${partitions.join(', ')}.` : '';
+}
+
+/** The streams that hold a finding's silence. The first partition holds those of a whole partitioned stream. */
+export function streamsOf({ stream = '', partitioned_stream: whole, partitions = [0] }: Finding): string[] {
+  return whole ? partitions.map((number) => `${whole}-${number}`) : [stream];
 }
 
 export function verdictOf(findings: Finding[], isChecking: boolean) {

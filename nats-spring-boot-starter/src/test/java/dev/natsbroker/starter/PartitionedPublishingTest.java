@@ -18,10 +18,12 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.NUID;
 import io.nats.client.Subscription;
 import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -374,5 +376,30 @@ class PartitionedPublishingTest {
         assertThatThrownBy(this::declare).rootCause().hasMessageContaining("has lost its partitions [" + name + "-2]");
         declare("nats.jetstream.provision=update");
         assertThat(streams.getStreamNames(name + ".>")).hasSize(COUNT);
+    }
+
+    @Test
+    void shouldRestoreTheMetadataOfPartitionsAsLongAsOneHasIt() throws Exception {
+        JetStreamManagement streams = streams(jetStream());
+        replaceMetadata(streams, COUNT - 1);
+        assertThatThrownBy(() -> declare(".partitions=2")).hasStackTraceContaining("has lost its metadata");
+
+        declare();
+
+        assertThat(streams.getStreamInfo(name + "-1").getConfiguration().getMetadata())
+                .containsEntry("partition.number", "1")
+                .containsEntry("team", "a");
+        replaceMetadata(streams, COUNT);
+        assertThatThrownBy(this::declare).hasStackTraceContaining("no other shows how the stream is divided");
+    }
+
+    private void replaceMetadata(JetStreamManagement streams, int count) throws Exception {
+        for (int number = 0; number < count; number++) {
+            StreamConfiguration partition =
+                    streams.getStreamInfo(name + "-" + number).getConfiguration();
+            streams.updateStream(StreamConfiguration.builder(partition)
+                    .metadata(Map.of("team", "a"))
+                    .build());
+        }
     }
 }

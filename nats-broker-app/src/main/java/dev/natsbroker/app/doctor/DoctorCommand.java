@@ -4,10 +4,13 @@ import dev.natsbroker.app.remote.Endpoint;
 import dev.natsbroker.app.remote.EndpointException;
 import dev.natsbroker.app.remote.Flags;
 import java.io.PrintStream;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The command {@code nats-server doctor}: prints the findings of running servers. */
 public final class DoctorCommand {
@@ -15,6 +18,8 @@ public final class DoctorCommand {
     private static final String USAGE = """
             Usage: nats-server doctor --server URL [options]
                    nats-server doctor --monitor URL[,URL]
+                   nats-server doctor --server URL --silence KIND --stream NAME [--consumer NAME] --reason TEXT
+                   nats-server doctor --server URL --unsilence KIND --stream NAME [--consumer NAME]
 
             Prints what is wrong with running servers, with causes and remedies. The output has no credentials and no messages.
 
@@ -26,9 +31,14 @@ public final class DoctorCommand {
                 --server-tlscert FILE    Client certificate, with --server-tlskey FILE
                 --server-tlsfirst        TLS handshake before the server's INFO
                 --monitor URL[,URL]      Asks the monitoring port of each of these servers; http://HOST:PORT or https://...
+                --silence KIND           Silences a kind of finding for a stream or consumer, as a user of its account
+                --unsilence KIND         Ends that
 
             Exit status: 2 for a problem; else 3 if something was not checked, or for a wrong command line; else 1 for a warning; else 0. Silenced findings do not count.
             """;
+
+    private static final Set<String> FLAGS =
+            Stream.concat(Stream.of("--monitor"), Silencing.FLAGS.stream()).collect(Collectors.toUnmodifiableSet());
 
     private final PrintStream out;
     private final Consumer<String> problems;
@@ -47,7 +57,11 @@ public final class DoctorCommand {
         }
         Report report = new Report();
         try {
-            Map<String, String> flags = Flags.parse(arguments, Set.of("--monitor"), Set.of());
+            Map<String, String> flags = Flags.parse(arguments, FLAGS, Set.of());
+            if (!Collections.disjoint(flags.keySet(), Silencing.FLAGS)) {
+                out.println(Silencing.of(flags).run(Endpoint.of("--server", flags)));
+                return 0;
+            }
             String monitors = flags.get("--monitor");
             if (monitors == null) {
                 new NatsInquiry(Endpoint.of("--server", flags), report).run();

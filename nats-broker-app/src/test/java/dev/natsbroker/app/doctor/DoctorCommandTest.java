@@ -8,7 +8,6 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import io.nats.client.Connection;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.NKey;
 import io.nats.client.Nats;
 import io.nats.client.api.DiscardPolicy;
@@ -20,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,14 +93,21 @@ class DoctorCommandTest {
                     .contains("PROBLEM  Stream S uses 100% of its message limit", "Account: APP", "Remedy:")
                     .doesNotContain("s3cr3t");
 
-            JetStreamManagement streams = app.jetStreamManagement();
-            streams.updateStream(
-                    StreamConfiguration.builder(streams.getStreamInfo("S").getConfiguration())
-                            .metadata(Map.of("broker.silence.stream_limit", "the first five win"))
-                            .build());
+            String server = "--server=" + url(broker, "app:s3cr3t");
+            assertThat(doctor(server, "--silence=stream_limt", "--stream=S", "--reason=x"))
+                    .isEqualTo(3);
+            assertThat(doctor(server, "--silence=stream_limit", "--stream=T", "--reason=x"))
+                    .isEqualTo(3);
+            assertThat(printed()).contains("stream not found");
+            assertThat(doctor(server, "--silence=stream_limit", "--stream=S", "--reason=the first five win"))
+                    .as(this::printed)
+                    .isZero();
             assertThat(doctor("--monitor", monitor)).as(this::printed).isZero();
             assertThat(printed())
                     .contains("SILENCED  Stream S uses 100%", "Reason:  the first five win", "Silenced: 1");
+
+            assertThat(doctor(server, "--unsilence=stream_limit", "--stream=S")).isZero();
+            assertThat(doctor("--monitor", monitor)).isEqualTo(2);
         }
     }
 

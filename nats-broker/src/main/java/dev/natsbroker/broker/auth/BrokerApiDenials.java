@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /**
  * Extends a deny list to this server's additions to the JetStream API. A configuration or JWT that was written for nats-server does not know
- * {@code $BROKER.API}, so each denied subject below {@code $JS} is denied below {@code $BROKER} too.
+ * {@code $BROKER.API}, so each denied subject below {@code $JS} is denied below {@code $BROKER} too. Silencing counts as an update.
  */
 public final class BrokerApiDenials {
     private static final String JETSTREAM = "$JS.";
@@ -18,7 +18,9 @@ public final class BrokerApiDenials {
         Stream<String> implied = denied.stream()
                 .map(String::strip)
                 .filter(entry -> entry.startsWith(JETSTREAM))
-                .map(entry -> BROKER + entry.substring(JETSTREAM.length()));
+                .map(entry -> BROKER + entry.substring(JETSTREAM.length()))
+                .map(entry -> entry.replace(".STREAM.UPDATE.", ".STREAM.SILENCE.")
+                        .replace(".CONSUMER.CREATE.", ".CONSUMER.SILENCE."));
         return Stream.concat(denied.stream(), implied).toList();
     }
 }

@@ -21,7 +21,7 @@ class SilencedFindingsTest extends ConsumerScenarioFixture {
         server.consumer("");
         server.consumer("S", "D", "");
         server.publish("S", 2);
-        server.expectRemedy("broker.silence.consumer_missed", "problem consumer_missed", "problem consumer_missed");
+        server.expectRemedy("doctor --silence consumer_missed", "problem consumer_missed", "problem consumer_missed");
     }
 
     @Test
@@ -61,7 +61,7 @@ class SilencedFindingsTest extends ConsumerScenarioFixture {
         String full = ",'max_msgs':1,'discard':'new'";
         server.stream("S", full);
         server.publish("S", 1);
-        server.expectRemedy("broker.silence.stream_limit", "problem stream_limit");
+        server.expectRemedy("doctor --silence stream_limit", "problem stream_limit");
 
         server.update("S", full + SILENCE.replace("consumer_missed", "stream_limit"));
         server.expectHealthy();

@@ -135,6 +135,14 @@ public final class Partitioning {
                 .build();
     }
 
+    /** Whether a stream has the subjects and the transform of the partition {@code number}, but no description. */
+    public boolean isUndescribed(StreamConfiguration existing, int number) {
+        String captured = prefixOf(number) + ">";
+        return in(existing) == null
+                && existing.getSubjects().equals(List.of(captured))
+                && new SubjectTransform(captured, ">").equals(existing.getSubjectTransform());
+    }
+
     private Map<String, String> describeIn(StreamConfiguration configuration) {
         Map<String, String> metadata = new TreeMap<>(metadataOf(configuration));
         metadata.put(STREAM, stream);

@@ -10,7 +10,9 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +45,7 @@ public final class PartitionProvisioning {
      */
     public List<StreamInfo> provision(StreamConfiguration declared, Partitioning partitioning) {
         requireNoInputOfItsOwn(declared);
-        boolean isNew = !wasComplete(partitioning);
+        boolean isNew = !wasComplete(declared, partitioning);
         if (isNew) {
             requireUnclaimed(partitioning);
         }
@@ -73,18 +75,27 @@ public final class PartitionProvisioning {
     }
 
     /** Whether all partitions have existed, as the first one shows; fails if some are gone since. */
-    private boolean wasComplete(Partitioning declared) {
+    private boolean wasComplete(StreamConfiguration configuration, Partitioning declared) {
+        Map<Integer, StreamConfiguration> undescribed = new TreeMap<>();
         List<String> missing = new ArrayList<>();
         boolean wasComplete = false;
-        for (String name : declared.streams()) {
+        for (int number = 0; number < declared.count(); number++) {
+            String name = declared.streamOf(number);
             StreamInfo existing = streams.find(name);
             if (existing == null) {
                 missing.add(name);
+                continue;
+            }
+            if (declared.isUndescribed(existing.getConfiguration(), number)) {
+                undescribed.put(number, existing.getConfiguration());
             } else {
                 requireAgreement(declared, existing);
-                wasComplete |= name.equals(declared.streamOf(0)) || isInUse(existing);
             }
+            wasComplete |= number == 0 || isInUse(existing);
         }
+        boolean isConfirmed = missing.size() + undescribed.size() < declared.count();
+        undescribed.forEach((number, existing) ->
+                restoreMetadata(declared, existing, declared.configure(configuration, number), isConfirmed));
         if (!wasComplete) {
             return false;
         }
@@ -98,6 +109,28 @@ public final class PartitionProvisioning {
         missing.forEach(name -> log.warn(
                 "Stream '{}' has lost its partition '{}', which is created again, empty", declared.stream(), name));
         return true;
+    }
+
+    /**
+     * An edit with the {@code nats} tool replaces all metadata.
+     *
+     * @param isConfirmed whether another partition shows that the stream is divided as declared
+     */
+    private void restoreMetadata(
+            Partitioning declared, StreamConfiguration existing, StreamConfiguration wanted, boolean isConfirmed) {
+        String loss =
+                "Partition '" + existing.getName() + "' of stream '" + declared.stream() + "' has lost its metadata";
+        if (!isConfirmed && (declared.count() > 1 || streams.find(declared.streamOf(1)) != null)) {
+            throw refusal(
+                    declared.stream(),
+                    loss + ", and no other shows how the stream is divided; if it has " + declared
+                            + ", set that metadata to " + wanted.getMetadata());
+        }
+        if (provision != Provision.CREATE && provision != Provision.UPDATE) {
+            throw refusal(declared.stream(), loss + "; start once with nats.jetstream.provision=create to restore it");
+        }
+        streams.restoreMetadata(existing, wanted);
+        log.warn("{}, which is restored from the declaration", loss);
     }
 
     /** Through a mapping, a partition gets messages while the others are still being created. */

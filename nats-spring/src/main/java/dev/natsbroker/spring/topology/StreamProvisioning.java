@@ -15,6 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,17 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
     /** Returns the existing stream with this name; null if it is missing. */
     public @Nullable StreamInfo find(String name) {
         return this.<@Nullable StreamInfo>ask("stream '" + name + "'", jetStream -> find(jetStream, name));
+    }
+
+    /** Gives a stream the declared metadata that it lacks, and changes nothing else. */
+    void restoreMetadata(StreamConfiguration existing, StreamConfiguration declared) {
+        Map<String, String> metadata = new TreeMap<>(Objects.requireNonNullElse(
+                DefaultReplicas.resolve(declared, existing).getMetadata(), Map.of()));
+        metadata.putAll(Objects.requireNonNullElse(existing.getMetadata(), Map.of()));
+        ask(
+                describe(declared),
+                jetStream -> jetStream.updateStream(
+                        StreamConfiguration.builder(existing).metadata(metadata).build()));
     }
 
     /** The names of the streams, partitioned or not, that have any of these subjects. */

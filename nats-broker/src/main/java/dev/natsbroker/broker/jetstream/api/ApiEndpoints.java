@@ -31,6 +31,7 @@ final class ApiEndpoints {
                 new ConsumerCreateApi(context, guard, admin).endpoints(),
                 new SnapshotApi(context).endpoints(),
                 new RedriveApi(context, guard).endpoints(),
+                new SilenceApi(admin).endpoints(),
                 new ListingApi(context).endpoints(),
                 new RestoreApi(context, guard, admin).endpoints(),
                 new PeerApi(context, admin).endpoints()));

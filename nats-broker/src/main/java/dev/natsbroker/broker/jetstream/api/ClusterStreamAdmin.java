@@ -20,6 +20,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import dev.natsbroker.broker.json.GoJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +101,15 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
                 .check(catalog().require(key), config)
                 .thenCompose(fits -> decisions().update(account, request, name))
                 .thenCompose(revision -> infoOf(key));
+    }
+
+    /** A stream without a leader can be silenced too, so that is only waited for if there is one. */
+    @Override
+    public CompletableFuture<?> silence(JetStreamAccount account, String name, SilenceRequest silence) {
+        StreamKey key = new StreamKey(account.name(), name);
+        return decisions()
+                .silence(key, silence)
+                .thenCompose(revision -> queries().infos(List.of(catalog().require(key))));
     }
 
     /** The stream's leader answers the query for its info when it has stopped the stream. */

@@ -7,11 +7,9 @@ import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.CreateConsumerRequest;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
+import dev.natsbroker.broker.jetstream.rules.ExtensionUpdates;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
-import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Creates and updates consumers, for all four subject forms. Called on the control lane. */
 record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
     private static final String TYPE = "consumer_create_response";
-    private static final String IDENTITY = "Nats-Stream-Identity";
 
     /** The result for the response; includes the stream's identity if the consumer belongs to a source. */
-    private record Made(ConsumerInfo info, @Nullable String identity) {}
+    private record Made(ConsumerInfo info, @Nullable StreamIdentity identity) {}
 
     List<ApiEndpoint> endpoints() {
         return List.of(
@@ -91,18 +88,25 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
         return config.toBuilder().name(name).build();
     }
 
-    private CompletionStage<ApiResponse> create(
-            ApiRequest request, CreateConsumerRequest wanted, ConsumerConfig config) {
-        if (config.numReplicas() > 1 && !request.account().context().isClustered()) {
+    private CompletionStage<ApiResponse> create(ApiRequest request, CreateConsumerRequest wanted, ConsumerConfig sent) {
+        if (sent.numReplicas() > 1 && !request.account().context().isClustered()) {
             throw JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED.toException();
         }
         StreamEntry stream = request.account().require(wanted.stream());
-        ConsumerConfig present = present(stream, config);
+        ConsumerConfig present = present(stream, sent);
+        ConsumerConfig config =
+                present == null ? sent : ExtensionUpdates.keeping(present, sent, hasOrderField(request));
         new DestinationGuard(request).admit(config, present);
         if (present == null && config.replicasIn(stream.config()) > 1) {
             admin.requirePlaceForReplicatedConsumer(request.account(), wanted.stream());
         }
         return guard.admit(request, stream, config).thenCompose(admitted -> createAdmitted(request, wanted, config));
+    }
+
+    /** The parsed request does not tell an empty list from none. */
+    private static boolean hasOrderField(ApiRequest request) {
+        return new String(request.body(), StandardCharsets.ISO_8859_1)
+                .contains('"' + ExtensionUpdates.ORDER_FIELD + '"');
     }
 
     private static @Nullable ConsumerConfig present(StreamEntry stream, ConsumerConfig wanted) {
@@ -122,7 +126,7 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
                         ? CompletableFuture.supplyAsync(ready::sort, context.writer())
                         : CompletableFuture.completedFuture(ready.sort()))
                 .thenCompose(ready -> stream.ask(consumers -> ready.during(() -> {
-                    checkIdentity(request, consumers, config);
+                    StreamIdentity.check(request, consumers.stream(), config);
                     // Take the info immediately: clients treat num_pending of this response as the number of messages
                     // they will get.
                     ConsumerEntry consumer = consumers.create(config, wanted.action(), wanted.pedantic());
@@ -135,30 +139,12 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
     }
 
     private Made made(StreamConsumers consumers, ConsumerEntry consumer) {
-        String identity = consumer.config().sourcing() ? identityOf(consumers) : null;
+        StreamIdentity identity = consumer.config().sourcing() ? StreamIdentity.of(consumers.stream()) : null;
         return new Made(ConsumerApi.shown(consumer, context), identity);
     }
 
     private static ApiResponse response(Made made) {
         ApiResponse response = ApiResponse.of(TYPE, made.info);
-        return made.identity == null
-                ? response
-                : response.withHeaders(("NATS/1.0\r\n" + IDENTITY + ": " + made.identity + "\r\n\r\n")
-                        .getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** A source that resumes must find the same stream that it consumed before. */
-    private static void checkIdentity(ApiRequest request, StreamConsumers consumers, ConsumerConfig config) {
-        String known = request.header(IDENTITY);
-        if (config.sourcing() && known != null && !known.isEmpty() && !known.equals(identityOf(consumers))) {
-            throw JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.toException(
-                    "expected " + known + ", got " + identityOf(consumers));
-        }
-    }
-
-    /** A migrated stream keeps its identity, or its sources would start again at its first message. */
-    private static String identityOf(StreamConsumers consumers) {
-        String original = StreamNote.of(consumers.stream().store()).original();
-        return ShortHash.of(original.isEmpty() ? GoJson.text(consumers.stream().created()) : original);
+        return made.identity == null ? response : made.identity.addTo(response);
     }
 }

@@ -54,7 +54,8 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
         String key = request.name().startsWith(RedriveApi.PREFIX)
                 ? RedriveApi.RedriveRequest.UNVERIFIED
                 : Extensions.DEAD_LETTER;
-        return new String(request.body(), StandardCharsets.ISO_8859_1).contains(key);
+        String body = new String(request.body(), StandardCharsets.ISO_8859_1);
+        return body.contains(key) || body.contains(Extensions.SILENCE); // an update that only silences keeps the key
     }
 
     private boolean createsConsumerWithDoubtfulDefault(ApiRequest request) {

@@ -111,6 +111,8 @@ public final class JetStreamApi {
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
         if (account.account() != null) {
             account.subscribe(RedriveApi.PREFIX + "*.*", sink);
+            account.subscribe(SilenceApi.OF_STREAM, sink);
+            account.subscribe(SilenceApi.OF_CONSUMER, sink);
         }
         if (cluster != null && account.isSystem()) {
             account.subscribe(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", sink);

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
+import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import dev.natsbroker.broker.json.GoJson;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,12 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
         return account.update(request, name)
                 .thenCompose(LocalStreamAdmin::infoOf)
                 .thenApplyAsync(this::json, context.lane());
+    }
+
+    @Override
+    public CompletableFuture<?> silence(JetStreamAccount account, String name, SilenceRequest silence) {
+        StreamEntry entry = account.require(name);
+        return account.change(entry, silence.applyTo(entry.config()));
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
+import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,9 @@ interface StreamAdmin {
 
     /** Updates a stream; returns its info. */
     CompletableFuture<String> update(JetStreamAccount account, StreamConfigRequest request, String name);
+
+    /** Applies a silence to the current configuration of a stream. */
+    CompletableFuture<?> silence(JetStreamAccount account, String name, SilenceRequest silence);
 
     /** Deletes a stream with its consumers. */
     CompletableFuture<?> delete(JetStreamAccount account, String name);

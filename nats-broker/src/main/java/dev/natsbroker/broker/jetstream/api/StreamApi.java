@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
+import dev.natsbroker.broker.jetstream.rules.ExtensionUpdates;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
@@ -72,7 +73,11 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
     }
 
     private CompletionStage<ApiResponse> update(ApiRequest request) {
-        StreamConfigRequest wanted = configOf(request);
+        StreamConfigRequest sent = configOf(request);
+        StreamConfig present = admin.streams(request.account()).find(request.token(STREAM));
+        StreamConfigRequest wanted = present == null
+                ? sent
+                : new StreamConfigRequest(ExtensionUpdates.keeping(present, sent.config()), sent.pedantic());
         admitDestinations(request, wanted.config());
         return guard.admit(request, wanted.config())
                 .thenCompose(admitted -> admin.update(request.account(), wanted, request.token(STREAM)))

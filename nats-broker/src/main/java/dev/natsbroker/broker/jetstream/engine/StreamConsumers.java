@@ -21,7 +21,9 @@ import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ConsumerUpdateRules;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
+import dev.natsbroker.broker.jetstream.rules.ExtensionUpdates;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
+import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import dev.natsbroker.broker.jetstream.rules.WorkQueueRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -288,13 +290,29 @@ public final class StreamConsumers {
         ConsumerConfig config = ConsumerUpdateRules.forUpdate(consumer.config(), requested, this::hasInterest);
         if (!config.equals(consumer.config())) {
             boolean wasDirect = consumer.config().direct();
+            List<String> ended = ExtensionUpdates.endedBy(stream.config(), consumer.name(), consumer.config(), config);
             consumer.update(config);
+            warnOf(ended, "consumer", entry.name() + " > " + consumer.name());
             visible += Boolean.compare(wasDirect, consumer.config().direct());
         }
         if (SourcingConsumers.startsAgain(config)) {
             consumer.reset(0);
         }
         return consumer;
+    }
+
+    private void warnOf(List<String> ended, String kind, String name) {
+        ended.forEach(what -> stream.services()
+                .log()
+                .warn("JetStream: an update of " + kind + " '" + stream.host().account() + " > " + name + "' ends "
+                        + what));
+    }
+
+    /** Applies a silence to a consumer; completes when that is durable. */
+    public CompletableFuture<Boolean> silence(String name, SilenceRequest silence) {
+        ConsumerEntry consumer = require(name);
+        consumer.update(silence.applyTo(consumer.config()));
+        return whenDurable(consumer.position(), true);
     }
 
     private boolean hasInterest(String subject) {
@@ -452,6 +470,7 @@ public final class StreamConsumers {
     CompletableFuture<Boolean> updateStream(StreamConfig config) {
         requireFit(config);
         context().stores().saveConfig(stream, config.inForce()); // if it fails, nothing has changed
+        warnOf(ExtensionUpdates.endedBy(stream.config(), config), "stream", entry.name());
         stream.operations().update(config);
         consumers.values().forEach(consumer -> consumer.followReplicasOf(config));
         advisories.publish(AssetAction.ofStream(entry.name(), AssetAction.Action.MODIFY));

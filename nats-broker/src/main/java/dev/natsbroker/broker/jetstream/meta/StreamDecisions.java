@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamAdmission;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +78,14 @@ public record StreamDecisions(MetaContext meta) {
             throw StreamAdmission.noSpaceFor(config);
         }
         return stream;
+    }
+
+    /** Applies a silence to the current configuration of a stream. */
+    public CompletableFuture<Long> silence(StreamKey key, SilenceRequest silence) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = meta.catalog().require(key);
+            change.streams().add(stream.with(silence.applyTo(stream.config())));
+        });
     }
 
     /** Deletes a stream. */

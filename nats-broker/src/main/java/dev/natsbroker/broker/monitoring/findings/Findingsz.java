@@ -55,7 +55,10 @@ public final class Findingsz {
                         "silenced",
                         Paging.page(silenced, 0, most).stream()
                                 .map(each -> row(each)
-                                        .with("reason", inspection.silences().reasonFor(each)))
+                                        .with("reason", inspection.silences().reasonFor(each))
+                                        .with(
+                                                "silenced_by_stream",
+                                                inspection.silences().isByStream(each)))
                                 .toList()));
     }
 
@@ -89,6 +92,7 @@ public final class Findingsz {
                 .with("title", finding.title())
                 .with("cause", finding.cause())
                 .with("remedy", finding.remedy())
+                .with("can_be_silenced", Silences.canSilence(finding))
                 .with("since", finding.since());
     }
 

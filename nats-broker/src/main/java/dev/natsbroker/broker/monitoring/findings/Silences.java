@@ -66,7 +66,21 @@ final class Silences {
         return owner.part(kind)
                 .warning(FindingKind.SILENCE_UNKNOWN, "silences a kind of finding that it cannot have")
                 .because("Its metadata has the key " + Subjects.quote(Extensions.SILENCE + kind) + '.')
-                .remedy("Remove the key, or end it with one of " + String.join(", ", allowed) + '.');
+                .remedy("Remove it with nats-server doctor --unsilence. It can silence " + String.join(", ", allowed)
+                        + '.');
+    }
+
+    static boolean canSilence(Finding finding) {
+        return !finding.about().stream().isEmpty() && isAbout(finding.about(), finding.kind());
+    }
+
+    /** Whether a finding is silenced by its stream, which can be that of a consumer. */
+    boolean isByStream(Finding finding) {
+        return reasons.containsKey(new Key(
+                finding.about().account(),
+                finding.about().stream(),
+                "",
+                finding.kind().label()));
     }
 
     /** Why a finding is silenced; null if it is not. */
@@ -80,6 +94,7 @@ final class Silences {
 
     /** The end of a remedy, for a finding that may be intended. */
     static String hint(String condition, FindingKind kind) {
-        return " If " + condition + ", set the metadata " + Extensions.SILENCE + kind.label() + " to the reason.";
+        return " If " + condition + ", silence this in the console or with nats-server doctor --silence " + kind.label()
+                + '.';
     }
 }

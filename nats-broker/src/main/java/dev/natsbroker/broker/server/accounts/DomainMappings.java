@@ -13,6 +13,7 @@ public final class DomainMappings {
     private static final String API = "$JS.API.";
     private static final List<String> OF_API =
             List.of("INFO", "STREAM.>", "CONSUMER.>", "DIRECT.>", "META.>", "SERVER.>", "ACCOUNT.>");
+    private static final List<String> OF_BROKER = List.of("REDRIVE.>", "STREAM.SILENCE.>", "CONSUMER.SILENCE.>");
     private static final List<String> OF_BUCKETS = List.of("$KV.>", "$OBJ.>");
 
     private DomainMappings() {}
@@ -41,6 +42,7 @@ public final class DomainMappings {
         String prefix = "$JS." + domain + ".API.";
         OF_API.forEach(subject -> prefixedAndPlain.accept(prefix + subject, API + subject));
         OF_BUCKETS.forEach(subject -> prefixedAndPlain.accept(prefix + subject, subject));
-        prefixedAndPlain.accept("$BROKER." + domain + ".API.REDRIVE.>", "$BROKER.API.REDRIVE.>");
+        OF_BROKER.forEach(
+                subject -> prefixedAndPlain.accept("$BROKER." + domain + ".API." + subject, "$BROKER.API." + subject));
     }
 }
