@@ -7,8 +7,10 @@ import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,14 @@ public final class ScheduleSubjects {
      */
     public static byte @Nullable [] notImported(
             Account importer, Account exporter, Message request, byte[] subject, int length) {
+        if (importer != exporter && StreamRollups.rollsUpAll(request)) {
+            Optional<byte[]> purge = StreamRollups.deniedBehindImport(
+                            UNRESTRICTED, importer, exporter, Arrays.copyOf(subject, length))
+                    .findFirst();
+            if (purge.isPresent()) {
+                return purge.get();
+            }
+        }
         int at = ScheduleHeader.first(request);
         if (at == ScheduleHeader.NONE || importer == exporter || !maySchedule(exporter, request, subject, length)) {
             return null;
@@ -78,7 +88,7 @@ public final class ScheduleSubjects {
                 return header.copy(message, at);
             }
         }
-        return null;
+        return StreamRollups.denied(user, account, message);
     }
 
     private static boolean allows(Permissions user, Account account, Message message, int at, boolean mayLeave) {

@@ -30,9 +30,10 @@ public final class ApiGuard {
 
     /** Reports a schedule that was dropped, because the account that has sent it does not import a subject that it names. */
     void refusedSchedule(String importer, byte[] subject) {
-        String text = "JetStream: nothing is published for account '" + account + "': a schedule from account '"
-                + importer + "' is dropped, because that does not import " + Subjects.quote(subject)
-                + "; export and import it as a service";
+        String text =
+                "JetStream: nothing is published for account '" + account + "': a schedule or rollup from account '"
+                        + importer + "' is dropped, because that does not import " + Subjects.quote(subject)
+                        + "; export and import it as a service";
         log.refused(Level.WARN, RefusalCause.INDIRECT_PUBLISH_DENIED.of(text).in(importer));
     }
 
