@@ -28,16 +28,23 @@ final class ClientPublisher {
     private final ClientConnection connection;
     private final ClientSession session;
     private final ClientSink sink;
+    private final ClientSubscriptions subscriptions;
     private final Login login;
     private final ProtocolTrace protocolTrace;
     private final LoopContext loop;
     private boolean pedantic = true;
     private MessageSource source;
 
-    ClientPublisher(ClientConnection connection, ClientSession session, ClientSink sink, ProtocolTrace protocolTrace) {
+    ClientPublisher(
+            ClientConnection connection,
+            ClientSession session,
+            ClientSink sink,
+            ClientSubscriptions subscriptions,
+            ProtocolTrace protocolTrace) {
         this.connection = connection;
         this.session = session;
         this.sink = sink;
+        this.subscriptions = subscriptions;
         this.login = session.login();
         this.protocolTrace = protocolTrace;
         this.loop = connection.loop();
@@ -189,7 +196,16 @@ final class ClientPublisher {
     private boolean mayNameReply(Message message) {
         Permissions permissions = login.permissions();
         return !ReservedSubjects.isReservedReply(message.buffer(), message.replyOffset(), message.replyLength())
+                && !imitatesProducer(message)
                 && (permissions == null || IndirectPublishing.allowsReply(permissions, login.account(), message));
+    }
+
+    /** A subscriber may still forward a producer's message, with its reply subject, to other subscribers. */
+    private boolean imitatesProducer(Message message) {
+        return subscriptions.inboxes().isForeign(message)
+                && login.account()
+                        .captured()
+                        .match(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
     }
 
     private void denySubject(byte[] subject, int offset, int length, @Nullable Trace trace) {

@@ -68,8 +68,8 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
         this.liveness = new Liveness(this, clients.clock(), loop.timers());
         this.login = new Login(this, connection, clients, loop);
         ClientSink sink = new ClientDelivery(connection, this, login);
-        this.publisher = new ClientPublisher(connection, this, sink, trace);
         this.subscriptions = new ClientSubscriptions(connection, this, sink, trace, clients);
+        this.publisher = new ClientPublisher(connection, this, sink, subscriptions, trace);
     }
 
     @Override

@@ -48,6 +48,7 @@ final class ClientSubscriptions {
     private final ProtocolTrace trace;
     private final Clients clients;
     private @Nullable Map<Sid, Subscription> bySid;
+    private OwnedInboxes inboxes = OwnedInboxes.NONE;
     private volatile int count;
 
     ClientSubscriptions(
@@ -76,6 +77,8 @@ final class ClientSubscriptions {
                             "Permissions Violation for Subscription to " + quoted + ", too many tokens"));
         } else if (!login.mayHaveSubscriptions(count + 1)) {
             connection.fail(ProtocolError.MAX_SUBSCRIPTIONS);
+        } else if (OwnedInboxes.isProof(subject)) {
+            prove(subject);
         } else if (find(sid) != null) {
             session.acknowledge();
         } else if (!Subjects.isValid(subject, 0, subject.length)) {
@@ -95,6 +98,20 @@ final class ClientSubscriptions {
                 ControlLines.subscribeDenied(quoted, quotedQueue),
                 Level.ERROR,
                 connection.denial(RefusalCause.SUBSCRIPTION_DENIED).of(text));
+    }
+
+    /** It does not become a subscription, which monitoring and other servers would show. */
+    private void prove(byte[] proof) {
+        if (inboxes.isFull()) {
+            connection.fail(ProtocolError.MAX_SUBSCRIPTIONS);
+        } else {
+            inboxes = inboxes.with(proof);
+            session.acknowledge();
+        }
+    }
+
+    OwnedInboxes inboxes() {
+        return inboxes;
     }
 
     /** {@code UNSUB sid [max]}. */

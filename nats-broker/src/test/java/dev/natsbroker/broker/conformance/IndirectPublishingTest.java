@@ -688,4 +688,47 @@ class IndirectPublishingTest {
 
         expectWarningAbout(ack);
     }
+
+    @Test
+    void shouldLetOnlyThoseRollUpAStreamWithSchedulesWhoMayPurgeIt() {
+        allowSchedules();
+        owner.publish("TEAM.x", "kept");
+        try (RawClient sampler = wire("sampler");
+                JetStreamWire importer = connect("c")) {
+            sampler.send("HPUB TEAM.own.x 30 30\r\nNATS/1.0\r\nNats-Rollup: ALL\r\n\r\n\r\n");
+            assertThat(sampler.readLine()).contains("Permissions Violation", "$JS.API.STREAM.PURGE.TEAM");
+            assertThat(importer.publish("a.x", "", "Nats-Rollup: sub")).contains("\"seq\":2");
+            assertThat(owner.state("TEAM").path("messages").asInt()).isEqualTo(2);
+        }
+        try (RawClient reader = wire("reader")) {
+            reader.send("HPUB a.own.x 30 30\r\nNATS/1.0\r\nNats-Rollup: all\r\n\r\n\r\n");
+            assertThat(reader.readLine()).contains("Permissions Violation");
+        }
+
+        team.publish("TEAM.x", "", "Nats-Rollup: all");
+
+        assertThat(owner.state("TEAM").path("messages").asInt()).isOne();
+    }
+
+    @Test
+    void shouldLetOnlyItsOwnerStampWithAnInbox() {
+        String inbox = "_INBOX.$OWNPrG9Q5lH63YpmOVmzM";
+        String publish = "PUB TEAM.x " + inbox + ".$SEQproducerAAAAAAABAAABAAAAAAAAA 0\r\n\r\n";
+        int acks = team.listen(inbox + ".*");
+        try (RawClient other = wire("owner")) {
+            other.send("SUB " + inbox + ".$PROOF" + "f".repeat(32) + " 1\r\n" + publish);
+            assertThat(other.readLine()).contains("Permissions Violation for Publish with Reply");
+        }
+
+        team.raw("SUB " + inbox + ".$PROOF0123456789abcdef0123456789abcdef 99\r\n" + publish);
+
+        assertThat(team.next(acks).payload()).contains("\"seq\":1", "\"ordered\":true");
+    }
+
+    private RawClient wire(String user) {
+        RawClient client = RawClient.dial(server.port());
+        client.readLine();
+        client.send("CONNECT {\"verbose\":false,\"headers\":true,\"user\":\"" + user + "\",\"pass\":\"p\"}\r\n");
+        return client;
+    }
 }

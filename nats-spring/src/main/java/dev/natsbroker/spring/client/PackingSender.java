@@ -25,6 +25,7 @@ final class PackingSender {
     record Unsent(PendingPublish publish, RuntimeException failure) {}
 
     private final Connection connection;
+    private final OwnedInbox inbox;
     private final String replyPrefix;
     private final @Nullable PublishPack pack;
     private final QueuedPacks queued = QueuedPacks.create();
@@ -37,13 +38,19 @@ final class PackingSender {
     PackingSender(Connection connection, boolean isFiltered) {
         boolean packs = isFiltered && !HAS_AGENT;
         this.connection = connection;
-        this.replyPrefix = connection.createInbox() + (packs ? OutboundFilter.INBOX_MARK : "") + ".";
+        this.inbox = OwnedInbox.of(connection);
+        this.replyPrefix = inbox.subject() + (packs ? OutboundFilter.INBOX_MARK : "") + ".";
         this.pack = packs ? new PublishPack(replyPrefix) : null;
     }
 
     /** The reply subject of a message is this and its stamp. */
     String replyPrefix() {
         return replyPrefix;
+    }
+
+    /** See {@link OwnedInbox#proof}. */
+    String proof() {
+        return inbox.proof();
     }
 
     boolean canPack() {

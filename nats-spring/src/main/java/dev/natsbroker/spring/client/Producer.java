@@ -8,6 +8,7 @@ import dev.natsbroker.spring.partition.PartitionRoutes;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
@@ -270,7 +271,9 @@ public final class Producer {
             throw new IllegalStateException("the reconnect buffer of " + buffer + " bytes is full");
         }
         if (state == State.NEW) {
-            connection.createDispatcher(this::answered).subscribe(sender.replyPrefix() + "*");
+            Dispatcher answers = connection.createDispatcher(this::answered);
+            answers.subscribe(sender.proof());
+            answers.subscribe(sender.replyPrefix() + "*");
             state = State.OPEN;
         }
     }
