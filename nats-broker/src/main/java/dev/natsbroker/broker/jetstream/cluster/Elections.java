@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -73,5 +74,19 @@ public final class Elections {
                 || last.profile().cluster().equals(around.cluster())
                         && !server.equals(cluster.self())
                         && !around.storing().contains(server);
+    }
+
+    /** Whether nothing more can come from a server. One that has only been silent for long still has its route. */
+    boolean isGone(String server) {
+        return isDisconnected(server)
+                && !cluster.parts().topology().get().storing().contains(server);
+    }
+
+    /** The servers that are online, and the silent members that still have their route. */
+    Set<String> reachable() {
+        Set<String> servers = new TreeSet<>(cluster.parts().topology().get().storing());
+        servers.retainAll(cluster.catalog().serverNames(false));
+        servers.addAll(cluster.livePeers().online().keySet());
+        return servers;
     }
 }

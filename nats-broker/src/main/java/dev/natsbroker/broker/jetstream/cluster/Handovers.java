@@ -12,13 +12,19 @@ import dev.natsbroker.broker.message.SuccessorMarks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   successor                                  every server
  *   subscribes ──────────── SUCCEED ─────────► if it holds publishes:
- *   joins a group ◄──────── ASK_FOR_MARKS ──── leaves marked ones to the successor, waits for those in flight, and unsubscribes
+ *   joins a group ◄──────── ASK_FOR_MARKS ──── leaves marked ones to the successor, and waits for those in flight
  *   stores them ◄────────── INHERIT ──────────
  *   stores its own ◄─── response to SUCCEED ──
+ *   stores them ◄────────── INHERIT_LATE ───── until no unmarked one arrives; then it unsubscribes
  * </pre>
  */
 final class Handovers {
@@ -53,6 +60,17 @@ final class Handovers {
             String server,
             long number) {
 
+        /** False if it is known not to be a later start of the same stream. */
+        boolean mayFollow(Start other) {
+            if (!created.equals(other.created)) {
+                return false;
+            }
+            if (server.equals(other.server)) {
+                return number > other.number;
+            }
+            return !copy.equals(other.copy) || term == NO_TERM || term >= other.term;
+        }
+
         boolean directlyFollows(Start earlier) {
             return isFirst && earlier.term != NO_TERM && term == earlier.term + 1 && copy.equals(earlier.copy);
         }
@@ -60,6 +78,13 @@ final class Handovers {
 
     @SuppressWarnings("ArrayRecordComponent") // these records are never compared
     private record Inheritance(long number, byte[] publishes) {}
+
+    /** @param predecessor names its start; an empty inheritance announces it */
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
+    private record LateInheritance(long number, String predecessor, boolean isLast, byte[] publishes) {}
+
+    /** A leader that may still inherit, with the predecessors that have announced more. */
+    private record Successor(PublishHandover handover, Set<String> predecessors) {}
 
     private record MarkRequest(long number, String group) {}
 
@@ -70,10 +95,23 @@ final class Handovers {
             new Call<>("ask-for-marks", MarkRequest.class, Boolean.class);
     private static final Call<Inheritance, Boolean> INHERIT = new Call<>("inherit", Inheritance.class, Boolean.class);
 
+    private static final Call<LateInheritance, Boolean> INHERIT_LATE =
+            new Call<>("inherit-late", LateInheritance.class, Boolean.class);
+
+    private static final int DIGESTS_MAX = 100_000;
     private static final long NO_TERM = -1;
     private static final long HELD_BYTES_MAX = 16 << 20;
 
-    /** How long a leader that has stopped waits for its successor. */
+    /** How long publishes without a reply subject wait for a server that is connected, but slow. */
+    private static final Duration SLOW_TIMEOUT = Duration.ofMinutes(1);
+
+    /** How long a successor holds such publishes back, so that they stay in order. */
+    private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(8);
+
+    /** For the publishes behind an echo: accounts use other connections, and leaf nodes are further away. */
+    private static final Duration LATE_MARGIN = Duration.ofMillis(500);
+
+    /** How long a request waits for the successor. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Outlasts a pause of two seconds together with the election, and stays below the two seconds that the Java client waits. */
@@ -89,10 +127,15 @@ final class Handovers {
     private final Elections elections;
     private final AtomicLong heldBytes = new AtomicLong();
     private final Map<StreamKey, Start> running = new HashMap<>();
-    private final Map<Long, PublishHandover> inheriting = new HashMap<>();
+    private final Semaphore digests = new Semaphore(DIGESTS_MAX);
+    private final Map<Long, Successor> successors = new HashMap<>();
+
+    /** The successors that have yet to store a publish. */
+    private final Set<Long> inheriting = new HashSet<>();
+
     private final Map<StreamKey, Leader> holding = new LinkedHashMap<>();
-    private CompletableFuture<Void> drain = CompletableFuture.completedFuture(null);
-    private @Nullable CompletableFuture<Void> nextDrain;
+    private final SharedWait drain;
+    private final SharedWait lateDrain;
     private int handingOver;
     private long starts;
     private volatile boolean isClosed;
@@ -101,6 +144,12 @@ final class Handovers {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
         this.elections = elections;
+        RequestDrain requests = new RequestDrain(cluster);
+        this.drain = new SharedWait(cluster.control(), requests::await);
+        this.lateDrain = new SharedWait(
+                cluster.control(),
+                () -> requests.awaitAll(elections, SLOW_TIMEOUT.dividedBy(2))
+                        .thenCompose(echoed -> pause(LATE_MARGIN)));
         this.starts = cluster.clusterClock().nanoTime(); // not the numbers of an earlier run of this server
     }
 
@@ -109,6 +158,7 @@ final class Handovers {
         cluster.answer(SUCCEED, this::giveWayTo);
         cluster.answer(ASK_FOR_MARKS, this::askForMarks);
         cluster.answer(INHERIT, this::inherit);
+        cluster.answer(INHERIT_LATE, this::inheritLate);
     }
 
     // ---- as the successor ----
@@ -130,20 +180,40 @@ final class Handovers {
                 ++starts);
     }
 
-    private void askPredecessors(Start start, PublishHandover handover) {
-        inheriting.put(start.number, handover);
+    private void askPredecessors(Start start, Successor successor) {
         Map<String, CompletableFuture<Boolean>> asked = new TreeMap<>();
-        cluster.livePeers().online().keySet().forEach(server -> asked.put(server, cluster.ask(server, SUCCEED, start)));
+        elections.reachable().forEach(server -> asked.put(server, askSlow(server, SUCCEED, start)));
+        awaitAnswers(asked, PREDECESSOR_TIMEOUT, server -> !mayRespond(server, start))
+                .thenCompose(over -> {
+                    inheriting.remove(start.number);
+                    successor.handover.openForRequest();
+                    return awaitAnswers(asked, ORDER_TIMEOUT, elections::isGone);
+                })
+                .thenCompose(over -> {
+                    successor.handover.open();
+                    return awaitAnswers(asked, SLOW_TIMEOUT, elections::isGone);
+                })
+                .thenCompose(over -> cluster.attempts().await(SLOW_TIMEOUT, successor.predecessors::isEmpty))
+                .thenRun(() -> {
+                    successors.remove(start.number);
+                    boolean hasInherited = asked.values().stream()
+                            .anyMatch(answer ->
+                                    answer.exceptionally(failure -> true).getNow(true));
+                    after(hasInherited ? TIMEOUT : Duration.ZERO, successor.handover::stopInheriting);
+                });
+    }
+
+    /** Never fails. */
+    private CompletableFuture<?> awaitAnswers(
+            Map<String, CompletableFuture<Boolean>> asked, Duration timeout, Predicate<String> isExcused) {
         CompletableFuture<Boolean> noneLeft = cluster.attempts()
                 .await(
-                        PREDECESSOR_TIMEOUT,
+                        timeout,
                         () -> asked.entrySet().stream()
-                                .allMatch(each -> each.getValue().isDone() || !mayRespond(each.getKey(), start)));
-        CompletableFuture.anyOf(CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new)), noneLeft)
-                .whenComplete((done, failure) -> {
-                    inheriting.remove(start.number);
-                    handover.open();
-                });
+                                .allMatch(each -> each.getValue().isDone() || isExcused.test(each.getKey())));
+        return CompletableFuture.anyOf(
+                        CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new)), noneLeft)
+                .exceptionally(failure -> false);
     }
 
     /** A silent server is waited for only if it has led the stream: it may be paused, with publishes in its sockets. */
@@ -158,64 +228,114 @@ final class Handovers {
     }
 
     private CompletableFuture<Boolean> askForMarks(MarkRequest request) {
-        PublishHandover handover = inheriting.get(request.number);
-        return handover == null ? CompletableFuture.completedFuture(false) : handover.askForMarks(request.group);
+        return with(request.number, successor -> successor.handover.askForMarks(request.group));
     }
 
     private CompletableFuture<Boolean> inherit(Inheritance inheritance) {
-        PublishHandover handover = inheriting.remove(inheritance.number);
-        if (handover == null) {
-            return CompletableFuture.completedFuture(false);
-        }
-        after(TIMEOUT, handover::forgetInherited);
-        return handover.inherit(inheritance.publishes);
+        inheriting.remove(inheritance.number);
+        return with(inheritance.number, successor -> successor.handover.inherit(inheritance.publishes));
+    }
+
+    private CompletableFuture<Boolean> inheritLate(LateInheritance late) {
+        return with(late.number, successor -> {
+            if (late.isLast) {
+                successor.predecessors.remove(late.predecessor);
+            } else {
+                successor.predecessors.add(late.predecessor);
+            }
+            return successor.handover.inheritLate(late.publishes);
+        });
+    }
+
+    private CompletableFuture<Boolean> with(long number, Function<Successor, CompletableFuture<Boolean>> work) {
+        Successor successor = successors.get(number);
+        return successor == null ? CompletableFuture.completedFuture(false) : work.apply(successor);
     }
 
     // ---- as the predecessor ----
 
     private void hold(Leader stopped) {
         Leader earlier = holding.put(stopped.start.stream, stopped);
-        if (earlier != null) {
-            earlier.handover.end(false);
+        if (earlier != null && earlier.start.created.equals(stopped.start.created)) {
+            giveWay(earlier, stopped.start);
+        } else if (earlier != null) {
+            earlier.handover.end();
         }
-        StreamKey key = stopped.start.stream;
-        long number = stopped.start.number;
-        after(TIMEOUT, () -> {
-            Leader present = holding.get(key);
-            if (present != null && present.start.number == number) {
-                holding.remove(key);
-                present.handover.unsubscribe();
-                after(REJECTION_DELAY, () -> present.handover.end(false));
-            }
-        });
-        review(List.of(key));
+        Start start = stopped.start;
+        long since = cluster.clusterClock().nanoTime();
+        after(TIMEOUT, () -> awaitSuccessor(start, since));
+        review(List.of(start.stream));
+    }
+
+    /** Without a quorum it unsubscribes, so that publishers get "no responders". */
+    private void awaitSuccessor(Start start, long sinceNanos) {
+        Leader stopped = holding.get(start.stream);
+        if (stopped == null || !stopped.start.equals(start)) {
+            return;
+        }
+        if (isOverdue(sinceNanos)) {
+            end(start.stream);
+            return;
+        }
+        if (!reachesQuorumOf(start.stream)) {
+            stopped.handover.unsubscribe();
+        }
+        stopped.handover.rejectRequests(cluster.clusterClock().scaled(REJECTION_DELAY));
+        after(REJECTION_DELAY, () -> awaitSuccessor(start, sinceNanos));
+    }
+
+    private boolean isOverdue(long sinceNanos) {
+        return cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(SLOW_TIMEOUT), sinceNanos);
+    }
+
+    private boolean reachesQuorumOf(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        List<String> servers = stream == null ? List.of() : stream.assignment().servers();
+        return 2 * servers.stream().filter(server -> !elections.isGone(server)).count() > servers.size();
     }
 
     /** A leader that was paused may hear from its successor before it knows that it is deposed, and one that has led briefly before it has inherited. */
     private CompletableFuture<Boolean> giveWayTo(Start successor) {
-        return cluster.attempts().await(TIMEOUT, () -> isReadyFor(successor)).thenCompose(hasStopped -> {
-            Leader stopped = holding.get(successor.stream);
-            if (stopped == null
-                    || stopped.start.equals(successor)
-                    || !stopped.start.created.equals(successor.created)) {
-                return CompletableFuture.completedFuture(false);
-            }
-            holding.remove(successor.stream);
-            handingOver++;
-            return haveMarked(stopped, successor)
-                    .thenCompose(areMarked -> drained())
-                    .thenCompose(done -> handOver(stopped, successor))
-                    .whenComplete((areInherited, failure) -> handingOver--);
-        });
+        Start own = running.get(successor.stream);
+        Start deposed = own != null && successor.mayFollow(own) ? own : null;
+        return cluster.attempts()
+                .await(SLOW_TIMEOUT, () -> isReadyFor(successor, deposed))
+                .thenCompose(hasStopped -> {
+                    Leader stopped = holding.get(successor.stream);
+                    if (stopped == null || !successor.mayFollow(stopped.start)) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    holding.remove(successor.stream);
+                    return giveWay(stopped, successor);
+                });
     }
 
-    private boolean isReadyFor(Start successor) {
+    private boolean isReadyFor(Start successor, @Nullable Start deposed) {
         Leader stopped = holding.get(successor.stream);
-        boolean hasStopped = successor.server.equals(cluster.self()) || !running.containsKey(successor.stream);
-        return hasStopped
+        return (deposed == null || !deposed.equals(running.get(successor.stream)))
                 && (stopped == null
-                        || stopped.start.equals(successor)
-                        || !inheriting.containsKey(stopped.start.number));
+                        || !successor.mayFollow(stopped.start)
+                        || !inheriting.contains(stopped.start.number));
+    }
+
+    /** Completes when the successor may store its own publishes. One of release 0.5.0 takes no late ones. */
+    private CompletableFuture<Boolean> giveWay(Leader stopped, Start successor) {
+        handingOver++;
+        long since = cluster.clusterClock().nanoTime();
+        CompletableFuture<Boolean> takesLate = sendLate(stopped, successor, false, new byte[0]);
+        CompletableFuture<Boolean> handedOver = haveMarked(stopped, successor)
+                .thenCompose(areMarked -> drain.next())
+                .thenCompose(drained -> takesLate)
+                .thenCompose(isAnnounced -> handOver(stopped, successor, isAnnounced))
+                .exceptionally(failure -> false);
+        handedOver
+                .thenCompose(areInherited -> pause(areInherited ? Duration.ZERO : REJECTION_DELAY)
+                        .thenCompose(over -> cluster.onControl(stopped.handover.settle(areInherited))))
+                .whenComplete((areInherited, failure) -> handingOver--)
+                .thenCompose(areInherited -> takesLate)
+                .thenCompose(isAnnounced -> isAnnounced ? handOverLate(stopped, successor, since, false) : takesLate)
+                .whenComplete((done, failure) -> stopped.handover.end());
+        return handedOver.thenApply(areInherited -> true);
     }
 
     /** Never fails: a successor of release 0.4.0 rejects the request, and inherits all publishes. */
@@ -223,8 +343,7 @@ final class Handovers {
         String id = ShortHash.of(successor.server + ' ' + successor.number);
         String group = SuccessorMarks.group(id, clusterOf(successor.server).equals(clusterOf(cluster.self())));
         return cluster.onControl(stopped.handover.leaveTo(group))
-                .thenCompose(
-                        done -> cluster.ask(successor.server, ASK_FOR_MARKS, new MarkRequest(successor.number, group)))
+                .thenCompose(done -> askSlow(successor.server, ASK_FOR_MARKS, new MarkRequest(successor.number, group)))
                 .exceptionally(failure -> false);
     }
 
@@ -233,36 +352,53 @@ final class Handovers {
         return known == null ? "" : known.profile().cluster();
     }
 
-    /** The streams of a group change their leader together, and share a drain that starts after they have asked for it. */
-    private CompletableFuture<Void> drained() {
-        if (nextDrain == null) {
-            nextDrain = drain.thenComposeAsync(
-                    previous -> {
-                        nextDrain = null;
-                        drain = new RequestDrain(cluster).await();
-                        return drain;
-                    },
-                    cluster.control());
+    private CompletableFuture<Boolean> handOver(Leader stopped, Start successor, boolean staysSubscribed) {
+        if (!staysSubscribed) {
+            stopped.handover.unsubscribe();
         }
-        return nextDrain;
-    }
-
-    private CompletableFuture<Boolean> handOver(Leader stopped, Start successor) {
         return cluster.onControl(
                         stopped.handover.handOver(successor.lastSequence, successor.directlyFollows(stopped.start)))
-                .thenCompose(held -> held.map(publishes -> send(publishes, successor))
-                        .orElse(CompletableFuture.completedFuture(false)))
-                .exceptionally(failure -> false)
-                .thenApply(areInherited -> {
-                    after(areInherited ? Duration.ZERO : REJECTION_DELAY, () -> stopped.handover.end(areInherited));
-                    return areInherited;
-                });
+                .thenCompose(held -> held.map(publishes ->
+                                askSlow(successor.server, INHERIT, new Inheritance(successor.number, publishes)))
+                        .orElse(CompletableFuture.completedFuture(false)));
     }
 
-    private CompletableFuture<Boolean> send(byte[] publishes, Start successor) {
-        return publishes.length == 0
-                ? CompletableFuture.completedFuture(true)
-                : cluster.ask(successor.server, INHERIT, new Inheritance(successor.number, publishes));
+    /** Passes on what has arrived, until a drain brings nothing, and the predecessors of this leader have ended too. */
+    private CompletableFuture<Boolean> handOverLate(
+            Leader stopped, Start successor, long sinceNanos, boolean isDrained) {
+        boolean mayEnd = isDrained && !successors.containsKey(stopped.start.number);
+        return cluster.onControl(stopped.handover.offerLate()).thenCompose(late -> {
+            boolean isLast = (mayEnd && late.length == 0) || isClosed || isOverdue(sinceNanos);
+            return sendLate(stopped, successor, isLast, late)
+                    .thenCompose(areInherited -> cluster.onControl(stopped.handover.settle(areInherited)))
+                    .thenCompose(areInherited -> isLast || !areInherited
+                            ? CompletableFuture.completedFuture(areInherited)
+                            : lateDrain
+                                    .next()
+                                    .thenCompose(drained -> handOverLate(stopped, successor, sinceNanos, true)));
+        });
+    }
+
+    private CompletableFuture<Boolean> sendLate(Leader stopped, Start successor, boolean isLast, byte[] publishes) {
+        String name = cluster.self() + ' ' + stopped.start.number;
+        return askSlow(successor.server, INHERIT_LATE, new LateInheritance(successor.number, name, isLast, publishes))
+                .exceptionally(failure -> false);
+    }
+
+    /** Calls a server, and waits for as long as that is connected. */
+    private <Q> CompletableFuture<Boolean> askSlow(String server, Call<Q, Boolean> call, Q question) {
+        CompletableFuture<Boolean> answer =
+                cluster.replicas().calls().askUntilCancelled(server, call, question, cluster.control());
+        cluster.after(
+                LATE_MARGIN,
+                () -> cluster.attempts()
+                        .await(SLOW_TIMEOUT, () -> answer.isDone() || elections.isGone(server))
+                        .thenRun(() -> answer.cancel(false)));
+        return answer;
+    }
+
+    private CompletableFuture<Void> pause(Duration delay) {
+        return cluster.clusterClock().pause(cluster.clusterClock().scaled(delay), cluster.control());
     }
 
     /** Rejects what is held for those of these streams that will have no next leader. */
@@ -286,16 +422,18 @@ final class Handovers {
     private void end(StreamKey key) {
         Leader stopped = holding.remove(key);
         if (stopped != null) {
-            stopped.handover.end(false);
+            stopped.handover.end();
         }
     }
 
-    /** Gives the successors of this server's streams a moment to start, and rejects what is held after that. */
+    /** Gives the successors of this server's streams a moment to start, or longer if publishes wait, and rejects what is held after that. */
     CompletableFuture<?> close() {
+        BooleanSupplier isHandedOver =
+                () -> handingOver == 0 && holding.keySet().stream().noneMatch(this::isTransferred);
         return cluster.attempts()
-                .await(
-                        SHUTDOWN_TIMEOUT,
-                        () -> handingOver == 0 && holding.keySet().stream().noneMatch(this::isTransferred))
+                .await(SHUTDOWN_TIMEOUT, isHandedOver)
+                .thenCompose(over -> cluster.attempts()
+                        .await(ORDER_TIMEOUT, () -> heldBytes.get() == 0 || isHandedOver.getAsBoolean()))
                 .thenRun(() -> {
                     isClosed = true;
                     review(List.copyOf(holding.keySet()));
@@ -334,9 +472,13 @@ final class Handovers {
                 start = made;
                 running.put(key, made);
                 if (streamOwners.acting().stream().anyMatch(owner -> owner.takeIfNew(key))) {
-                    handover.open();
+                    handover.stopInheriting();
                 } else {
-                    subscribed.thenRunAsync(() -> askPredecessors(made, handover), cluster.control());
+                    Successor successor = new Successor(handover, new HashSet<>());
+                    successors.put(made.number, successor);
+                    inheriting.add(made.number);
+                    subscribed.whenCompleteAsync(
+                            (done, failure) -> askPredecessors(made, successor), cluster.control());
                 }
             });
         }
@@ -360,6 +502,11 @@ final class Handovers {
                 free(bytes);
             }
             return fits;
+        }
+
+        @Override
+        public Semaphore digests() {
+            return digests;
         }
 
         @Override

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.peer.Call;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Waits for the requests that other servers have sent before they learned that a subscription has ended. Used on the control lane. */
@@ -16,6 +18,20 @@ record RequestDrain(ClusterContext cluster) {
 
     void start() {
         cluster.answer(ECHO, CompletableFuture::completedFuture);
+    }
+
+    /** Waits for each server as long as it is connected, however slow it is, up to {@code limit}. Never fails. */
+    CompletableFuture<Boolean> awaitAll(Elections elections, Duration limit) {
+        Map<String, CompletableFuture<Boolean>> echoes = new TreeMap<>();
+        elections
+                .reachable()
+                .forEach(server -> echoes.put(
+                        server, cluster.replicas().calls().ask(server, ECHO, true, cluster.control(), limit)));
+        return cluster.attempts()
+                .await(
+                        limit,
+                        () -> echoes.entrySet().stream()
+                                .allMatch(each -> each.getValue().isDone() || elections.isGone(each.getKey())));
     }
 
     /** Never fails. */

@@ -1,10 +1,13 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -30,32 +33,37 @@ final class HeldPublish {
     }
 
     static HeldPublish of(Message message) {
-        int headers = message.headersLength();
-        return of(message, ByteBuffer.wrap(message.buffer(), message.bodyOffset(), headers));
+        ByteBuffer bytes = ByteBuffer.allocate(lengthOf(message));
+        write(message, bytes);
+        return new HeldPublish(bytes.array());
     }
 
-    private static HeldPublish of(Message message, ByteBuffer headers) {
-        int payload = message.bodyLength() - message.headersLength();
-        int body = headers.remaining() + payload;
-        return new HeldPublish(
-                ByteBuffer.allocate(LENGTHS_BYTES + message.subjectLength() + message.replyLength() + body)
-                        .putInt(message.subjectLength())
-                        .putInt(message.replyLength())
-                        .putInt(headers.remaining())
-                        .putInt(body)
-                        .put(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
-                        .put(message.buffer(), message.replyOffset(), message.replyLength())
-                        .put(headers)
-                        .put(message.buffer(), message.bodyOffset() + message.headersLength(), payload)
-                        .array());
+    static int lengthOf(Message message) {
+        return LENGTHS_BYTES + message.subjectLength() + message.replyLength() + message.bodyLength();
+    }
+
+    static void write(Message message, ByteBuffer into) {
+        into.putInt(message.subjectLength())
+                .putInt(message.replyLength())
+                .putInt(message.headersLength())
+                .putInt(message.bodyLength())
+                .put(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                .put(message.buffer(), message.replyOffset(), message.replyLength())
+                .put(message.buffer(), message.bodyOffset(), message.bodyLength());
     }
 
     /** What is equal in all copies of a publish, on whichever server. */
-    static ByteBuffer contentOf(Message message) {
-        String headers = new String(
-                message.buffer(), message.bodyOffset(), message.headersLength(), StandardCharsets.ISO_8859_1);
-        String unchanged = HEADER_OF_HOP.matcher(headers).replaceAll("");
-        return ByteBuffer.wrap(of(message, StandardCharsets.ISO_8859_1.encode(unchanged)).bytes);
+    static UUID digestOf(Message message) {
+        byte[] bytes = message.buffer();
+        int payload = message.bodyOffset() + message.headersLength();
+        String headers = new String(bytes, message.bodyOffset(), message.headersLength(), StandardCharsets.ISO_8859_1);
+        OutboundMessage content = new OutboundMessage()
+                .to(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                .reply(bytes, message.replyOffset(), message.replyLength())
+                .body(
+                        HEADER_OF_HOP.matcher(headers).replaceAll("").getBytes(StandardCharsets.ISO_8859_1),
+                        Arrays.copyOfRange(bytes, payload, message.bodyOffset() + message.bodyLength()));
+        return UUID.nameUUIDFromBytes(of(content.view()).bytes);
     }
 
     static byte[] encode(List<HeldPublish> publishes) {
@@ -74,6 +82,10 @@ final class HeldPublish {
             publishes.add(new HeldPublish(bytes));
         }
         return publishes;
+    }
+
+    boolean hasReply() {
+        return view().hasReply();
     }
 
     int memoryBytes() {

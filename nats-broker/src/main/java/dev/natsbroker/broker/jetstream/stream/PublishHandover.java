@@ -5,16 +5,19 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SuccessorMarks;
-import java.nio.ByteBuffer;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +29,12 @@ import org.jspecify.annotations.Nullable;
  * without it was sent before the predecessor unsubscribed, so the successor inherits it, and drops its own copy. The content only tells which of
  * the inherited publishes that is a copy of.
  *
+ * <p>No timeout proves that a slow server has nothing more. A publish with a reply subject is rejected when it has waited too long. One without is
+ * inherited <em>late</em>, after the successor has begun to store its own, so the predecessor stays subscribed until no unmarked one arrives.
+ *
  * <pre>
- *   INHERITING ──► DEDUPLICATING ──► SERVING ──► HOLDING ──► HANDED_OVER
- *        └──────────────┴─────── stop ───────────►  └──────► ENDED
+ *   INHERITING ──► DEDUPLICATING ──► SERVING ──► HOLDING ──► HANDED_OVER ──► ENDED
+ *        └──────────────┴─────── stop ───────────►  └───────────────────────►
  * </pre>
  *
  * <p>Without a {@link Coordinator} a stream only serves. Owned by the lane; the public methods are thread-safe, and complete on the lane.
@@ -52,34 +58,41 @@ public final class PublishHandover {
 
         /** Releases reserved memory. */
         void free(int bytes);
+
+        /** How many more publishes the streams of this server may remember for a late predecessor. */
+        Semaphore digests();
     }
 
     private enum Phase {
         /** Holds publishes, because a predecessor may have earlier ones. */
         INHERITING,
-        /** Stores publishes, while copies of inherited ones may still be in flight. */
+        /** Stores publishes, while a predecessor may have more, or copies of inherited ones may be in flight. */
         DEDUPLICATING,
         SERVING,
         /** Has stopped, and holds publishes for a successor. */
         HOLDING,
-        /** The successor gets every further publish itself. */
+        /** Holds the late publishes, whose senders did not know the successor yet. */
         HANDED_OVER,
         ENDED
     }
 
-    private record Held(HeldPublish publish, @Nullable SuccessorMarks marks) {}
+    private record Held(HeldPublish publish, @Nullable SuccessorMarks marks, long sinceNanos) {}
 
     /** The queue group by which this leader has asked for marks. */
     private record OwnGroup(String name, SubjectSubscriptions subscriptions) {}
 
     private final StreamContext context;
     private final StreamCommit commit;
+    private final UncommittedPublishes uncommitted;
     private final Consumer<Message> receiver;
     private final List<Held> held = new ArrayList<>(0);
     private final long startSequence;
 
-    /** How many copies of each inherited publish have not arrived here. */
-    private Map<ByteBuffer, Integer> inherited = new HashMap<>();
+    /** What the successor was sent, and has not confirmed. */
+    private List<HeldPublish> offered = List.of();
+
+    /** Null unless it may inherit, or receive a copy of what it has inherited. */
+    private @Nullable PublishCopies copies;
 
     private @Nullable OwnGroup ownGroup;
     private @Nullable String groupOfSuccessor;
@@ -88,11 +101,14 @@ public final class PublishHandover {
     private Phase phase = Phase.SERVING;
     private boolean hasStarted;
     private boolean hasOpened;
+    private boolean opensForRequest;
 
     /** @param receiver stores a publish, or rejects it if the stream has stopped */
-    PublishHandover(StreamContext context, StreamCommit commit, Consumer<Message> receiver) {
+    PublishHandover(
+            StreamContext context, StreamCommit commit, UncommittedPublishes uncommitted, Consumer<Message> receiver) {
         this.context = context;
         this.commit = commit;
+        this.uncommitted = uncommitted;
         this.receiver = receiver;
         this.startSequence = context.store().lastSequence();
     }
@@ -106,6 +122,7 @@ public final class PublishHandover {
         if (coordinator != null) {
             phase = Phase.INHERITING;
             hasStarted = true;
+            copies = new PublishCopies(coordinator.digests());
             coordinator.started(this, startSequence, subscribed);
         }
     }
@@ -116,7 +133,7 @@ public final class PublishHandover {
     }
 
     void receive(Message message, @Nullable SuccessorMarks marks) {
-        if (!isLeftToSuccessor(marks) && !isInherited(message, marks)) {
+        if (!isInherited(message, marks) && !isLeftToSuccessor(marks)) {
             take(message, marks);
         }
     }
@@ -124,9 +141,9 @@ public final class PublishHandover {
     private void take(Message message, @Nullable SuccessorMarks marks) {
         switch (phase) {
             case INHERITING -> {
-                if (!hold(message, marks)) {
+                if ((opensForRequest && message.hasReply()) || !hold(message, marks)) {
                     openWith(List.of());
-                    receiver.accept(message);
+                    receive(message, marks);
                 }
             }
             case HOLDING -> {
@@ -134,19 +151,34 @@ public final class PublishHandover {
                     reject(message);
                 }
             }
-            case DEDUPLICATING, SERVING, ENDED -> receiver.accept(message);
-            case HANDED_OVER -> {}
+            case DEDUPLICATING, SERVING -> receiver.accept(message);
+            case ENDED -> {
+                if (groupOfSuccessor == null) {
+                    receiver.accept(message);
+                }
+            }
+            case HANDED_OVER -> {
+                if (!message.hasReply() && !hold(message, marks)) {
+                    reject(message);
+                }
+            }
         }
     }
 
     private boolean hold(Message message, @Nullable SuccessorMarks marks) {
         HeldPublish copy = HeldPublish.of(message);
-        return coordinator != null && coordinator.reserve(copy.memoryBytes()) && held.add(new Held(copy, marks));
+        return coordinator != null
+                && coordinator.reserve(copy.memoryBytes())
+                && held.add(new Held(copy, marks, context.services().clock().nanoTime()));
     }
 
-    private List<Held> takeHeld() {
-        List<Held> taken = List.copyOf(held);
-        held.clear();
+    private List<HeldPublish> takeHeld() {
+        return takeHeld(any -> true).stream().map(Held::publish).toList();
+    }
+
+    private List<Held> takeHeld(Predicate<Held> wanted) {
+        List<Held> taken = held.stream().filter(wanted).toList();
+        held.removeIf(wanted);
         if (coordinator != null) {
             coordinator.free(
                     taken.stream().mapToInt(each -> each.publish.memoryBytes()).sum());
@@ -162,7 +194,7 @@ public final class PublishHandover {
     }
 
     private CompletableFuture<Boolean> joinGroup(String group) {
-        if (!mayInherit()) {
+        if (copies == null || phase == Phase.ENDED) {
             return CompletableFuture.completedFuture(false);
         }
         if (ownGroup == null) {
@@ -186,6 +218,30 @@ public final class PublishHandover {
         return ask(() -> openWith(HeldPublish.decode(publishes)));
     }
 
+    /** Takes {@linkplain #offerLate late} publishes; returns false if it can no longer tell which of them it has. */
+    public CompletableFuture<Boolean> inheritLate(byte[] publishes) {
+        return ask(() -> {
+            if (copies == null || phase == Phase.ENDED) {
+                return false;
+            }
+            List<HeldPublish> late = HeldPublish.decode(publishes);
+            if (!late.isEmpty() && !openWith(late)) {
+                late.forEach(this::takeInherited);
+            }
+            return true;
+        });
+    }
+
+    /** Stops waiting for predecessors as soon as a publisher waits for a reply. */
+    public void openForRequest() {
+        execute(() -> {
+            opensForRequest = true;
+            if (held.stream().anyMatch(each -> each.publish.hasReply())) {
+                openWith(List.of());
+            }
+        });
+    }
+
     /** Stops waiting for predecessors. */
     public void open() {
         execute(() -> openWith(List.of()));
@@ -198,18 +254,18 @@ public final class PublishHandover {
         }
         hasOpened = true;
         if (phase == Phase.INHERITING) {
-            phase = earlier.isEmpty() ? Phase.SERVING : Phase.DEDUPLICATING;
+            phase = Phase.DEDUPLICATING;
         }
-        List<Held> own = takeHeld();
-        for (HeldPublish publish : earlier) {
-            inherited.merge(HeldPublish.contentOf(publish.view()), 1, Integer::sum);
+        List<Held> own = takeHeld(any -> true);
+        earlier.forEach(this::takeInherited);
+        own.forEach(each -> runSafely(() -> receive(each.publish.view(), each.marks)));
+        return true;
+    }
+
+    private void takeInherited(HeldPublish publish) {
+        if (copies == null || copies.inherit(publish.view())) {
             runSafely(() -> take(publish.view(), null));
         }
-        own.forEach(each -> runSafely(() -> receive(each.publish.view(), each.marks)));
-        if (inherited.isEmpty()) {
-            stopDeduplicating();
-        }
-        return true;
     }
 
     private boolean mayInherit() {
@@ -222,22 +278,21 @@ public final class PublishHandover {
 
     /** Whether {@code message} is this server's own copy of an inherited publish, of which there is one for each. */
     private boolean isInherited(Message message, @Nullable SuccessorMarks marks) {
-        if (inherited.isEmpty() || (marks != null && ownGroup != null && marks.include(ownGroup.name))) {
-            return false;
-        }
-        ByteBuffer content = HeldPublish.contentOf(message);
-        boolean isInherited = inherited.containsKey(content);
-        inherited.computeIfPresent(content, (same, copies) -> copies == 1 ? null : copies - 1);
-        return isInherited;
+        boolean isOwn = marks != null && ownGroup != null && marks.include(ownGroup.name);
+        return hasOpened && !isOwn && copies != null && !copies.receive(message);
     }
 
-    /** Called when no copy of an inherited publish can be in flight any more. */
-    public void forgetInherited() {
+    /** Called when no predecessor has more, and no copy of an inherited publish can be in flight. */
+    public void stopInheriting() {
         execute(this::stopDeduplicating);
     }
 
     private void stopDeduplicating() {
-        inherited = new HashMap<>();
+        openWith(List.of());
+        if (copies != null) {
+            copies.close();
+            copies = null;
+        }
         leaveGroup();
         phase = phase == Phase.DEDUPLICATING ? Phase.SERVING : phase;
     }
@@ -256,7 +311,7 @@ public final class PublishHandover {
         } else {
             phase = Phase.ENDED;
             unsubscribe.run();
-            takeHeld().forEach(each -> receiver.accept(each.publish.view()));
+            takeHeld().forEach(each -> receiver.accept(each.view()));
         }
     }
 
@@ -273,8 +328,8 @@ public final class PublishHandover {
     }
 
     /**
-     * Unsubscribes, and acknowledges the publishes in doubt that the successor has. If another leader has stored anything in between, that may
-     * be what is held here, and nothing is handed over.
+     * Acknowledges the publishes in doubt that the successor has. If another leader has stored anything in between, that may
+     * be what is held here, and only what nobody would send again is handed over, late.
      *
      * @param lastSequence the stream's last sequence when the successor started
      * @param isNextTerm whether the successor is known to be the first to run the stream after this one
@@ -286,40 +341,75 @@ public final class PublishHandover {
                 return Optional.empty();
             }
             context.host().flushShare();
+            openWith(List.of());
             phase = Phase.HANDED_OVER;
-            unsubscribe.run();
+            offered = uncommitted.takeAfter(lastSequence);
+            offered.addAll(takeHeld());
             if (!isNextTerm && lastSequence != commit.committed()) {
                 return Optional.empty();
             }
             commit.committedElsewhere(lastSequence);
-            return Optional.of(
-                    HeldPublish.encode(held.stream().map(Held::publish).toList()));
+            return Optional.of(HeldPublish.encode(offered));
         });
     }
 
-    /** Unsubscribes, because no successor has asked in time; {@link #end} has to follow. */
+    /** Rejects the publishes in doubt, and the requests that the successor has not inherited. Its other publishes are offered again. */
+    public CompletableFuture<Boolean> settle(boolean areInherited) {
+        return ask(() -> {
+            commit.rejectDeferred();
+            List<HeldPublish> left = areInherited ? List.of() : offered;
+            left.stream().filter(HeldPublish::hasReply).forEach(each -> reject(each.view()));
+            offered = left.stream().filter(each -> !each.hasReply()).toList();
+            return areInherited;
+        });
+    }
+
+    /** The publishes for the successor to {@link #inheritLate}; {@link #settle} has to follow. */
+    public CompletableFuture<byte[]> offerLate() {
+        return ask(() -> {
+            context.host().flushShare();
+            offered = new ArrayList<>(offered);
+            offered.addAll(takeHeld());
+            return HeldPublish.encode(offered);
+        });
+    }
+
+    /** Rejects the publishes in doubt, and the requests that it has held for this long, because no successor has asked yet. */
+    public void rejectRequests(Duration age) {
+        execute(() -> {
+            long now = context.services().clock().nanoTime();
+            commit.rejectDeferred();
+            takeHeld(each -> each.publish.hasReply() && now - each.sinceNanos >= age.toNanos())
+                    .forEach(each -> reject(each.publish.view()));
+        });
+    }
+
+    /** Unsubscribes, and keeps what it holds. */
     public void unsubscribe() {
         execute(() -> unsubscribe.run());
     }
 
-    /** Unsubscribes, and rejects the publishes in doubt; also the held ones, unless a successor has inherited them. */
-    public CompletableFuture<Boolean> end(boolean areInherited) {
-        return ask(() -> {
-            if (phase == Phase.HOLDING) {
-                phase = Phase.ENDED;
-                unsubscribe.run();
-            }
+    /** Unsubscribes, and rejects all that no successor has inherited. */
+    public void end() {
+        execute(() -> {
+            phase = Phase.ENDED;
+            unsubscribe.run();
             commit.rejectDeferred();
-            List<Held> left = takeHeld();
-            if (!areInherited) {
-                left.forEach(each -> reject(each.publish.view()));
-            }
-            return true;
+            offered.forEach(each -> reject(each.view()));
+            offered = List.of();
+            takeHeld().forEach(each -> reject(each.view()));
         });
     }
 
     /** Not with "no responders", which clients retry: the next leader may have received the publish too. */
     private void reject(Message message) {
+        if (!message.hasReply()) {
+            context.refused(
+                    Level.WARN,
+                    RefusalCause.PUBLISH_LOST,
+                    "could not pass a message on " + Subjects.quote(message.subjectText()) + " to its next leader");
+            return;
+        }
         commit.refusedAtOnce(
                 JetStreamError.CLUSTER_NOT_AVAILABLE.toError(),
                 message.buffer(),

@@ -32,6 +32,7 @@ final class PublishReceiver implements LaneReceiver {
     private final MessageIds ids;
     private final StreamCommit commit;
     private final StreamRate rate;
+    private final UncommittedPublishes uncommitted;
     private final PublishHandover handover;
     private final IncomingMessage incoming = new IncomingMessage();
     private boolean isFailureLogged;
@@ -53,7 +54,9 @@ final class PublishReceiver implements LaneReceiver {
         this.ids = ids;
         this.commit = commit;
         this.rate = new StreamRate(context);
-        this.handover = new PublishHandover(context, commit, this::store);
+        this.uncommitted =
+                new UncommittedPublishes(commit, context.services().lane().timers());
+        this.handover = new PublishHandover(context, commit, uncommitted, this::store);
     }
 
     @Override
@@ -93,11 +96,27 @@ final class PublishReceiver implements LaneReceiver {
         if (context.isActive()) {
             incoming.take(message, context.host().verifiesSenderOf(message));
             ingest.transform(incoming);
-            dispatch();
+            if (message.hasReply()
+                    || !context.host().isReplicated()
+                    || incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
+                dispatch();
+            } else {
+                dispatchAndKeep(message);
+            }
         } else if (context.host().isReplicated()) {
             commit.tooLate(message.buffer(), message.replyOffset(), message.replyLength());
         } else {
             context.refused(Level.DEBUG, RefusalCause.STREAM_UNAVAILABLE, "has stopped, and drops a message");
+        }
+    }
+
+    private void dispatchAndKeep(Message message) {
+        long before = store.lastSequence();
+        dispatch();
+        if (store.lastSequence() > before) {
+            uncommitted.add(before + 1, message);
+        } else if (store.hasFailed()) {
+            uncommitted.add(UncommittedPublishes.NOT_LOGGED, message);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import dev.natsbroker.broker.message.OutboundMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,8 @@ class PublishHandoverTest {
 
         List<Integer> stored = stored();
 
-        assertThat(stored).isSorted().doesNotHaveDuplicates();
+        assertThat(stored).isSorted();
+        assertNoneWithoutReplyLost();
         answers.forEach((number, heard) -> assertThat(heard)
                 .as("the answers to %d", number)
                 .map(answer -> answer.json().path("seq").asInt())
@@ -162,7 +164,8 @@ class PublishHandoverTest {
         log.endTerm();
         publishFor(Duration.ofSeconds(6));
 
-        assertThat(stored()).isSorted().doesNotHaveDuplicates().contains(published);
+        assertNoneWithoutReplyLost();
+        assertThat(stored()).contains(published);
         assertThat(answers.values()).noneMatch(List::isEmpty);
     }
 
@@ -180,6 +183,50 @@ class PublishHandoverTest {
                 .map(heard -> heard.get(0).json().at("/error/err_code").asInt())
                 .containsOnly(10008);
         assertThat(leader.listensTo("s")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40, 70, 100, 130})
+    void shouldLoseNothingWhenEitherLeaderStallsDuringAStepDown(int afterMillis) {
+        for (boolean isSuccessor : List.of(false, true)) {
+            leader = world.servers.get(leaderName());
+            SimulatedServer next = world.servers.values().stream()
+                    .filter(server -> server != leader)
+                    .findFirst()
+                    .orElseThrow();
+            client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + next.name + "'}}");
+            publishFor(Duration.ofMillis(afterMillis));
+
+            (isSuccessor ? next : leader).pause(Duration.ofSeconds(4).toNanos());
+            publishFor(Duration.ofSeconds(5));
+
+            assertNoneWithoutReplyLost();
+        }
+    }
+
+    @Test
+    void shouldStoreWhatASlowServerSendsToTheFormerLeader() {
+        List<SimulatedServer> others = world.servers.values().stream()
+                .filter(server -> server != leader)
+                .toList();
+        others.get(1).pause(Duration.ofSeconds(4).toNanos());
+        client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + others.get(0).name + "'}}");
+        world.runFor(Duration.ofSeconds(3));
+
+        leader.publish(new OutboundMessage().to(new byte[] {'s'}).body(new byte[0], new byte[] {'0'}));
+
+        assertThat(stored()).containsOnlyOnce(0);
+        assertThat(leader.listensTo("s")).isFalse();
+    }
+
+    private void assertNoneWithoutReplyLost() {
+        List<Integer> stored = stored();
+        assertThat(IntStream.rangeClosed(1, published).filter(number -> number % 2 == 1 && !stored.contains(number)))
+                .isEmpty();
+        assertThat(stored)
+                .doesNotHaveDuplicates()
+                .filteredOn(number -> number % 2 == 0)
+                .isSorted();
     }
 
     private static String config(int replicas) {
