@@ -7,20 +7,26 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The file system of the process. */
@@ -142,18 +148,31 @@ final class SystemDisk implements Disk {
 
     @Override
     public boolean exists(Path path) {
-        return Files.exists(path);
+        return mayBe(path, any -> true);
     }
 
     @Override
     public boolean isDirectory(Path path) {
-        return Files.isDirectory(path);
+        return mayBe(path, BasicFileAttributes::isDirectory);
+    }
+
+    /** Unlike {@link Files#exists}, it takes no error of the device for absence: the caller goes on to open the path, and gets that error. */
+    private static boolean mayBe(Path path, Predicate<BasicFileAttributes> wanted) {
+        try {
+            return wanted.test(Files.readAttributes(path, BasicFileAttributes.class));
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return false;
+        } catch (IOException e) {
+            return !Files.isSymbolicLink(path)
+                    && Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent)
+                            .noneMatch(Files::isRegularFile);
+        }
     }
 
     /** Avoids {@link File#list}, which is faster but treats an I/O error as the end of the list. */
     @Override
     public List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!isDirectory(directory)) {
             return List.of(); // opening a named pipe would block forever
         }
         List<Path> paths = new ArrayList<>();

@@ -35,6 +35,16 @@ class SystemDiskTest {
         }
     }
 
+    /** A name that is too long is the one such error that a test can provoke. */
+    @Test
+    void shouldNotTakeAFailedLookupForAnEmptyDirectory(@TempDir Path directory) throws IOException {
+        disk.open(directory.resolve("file")).close();
+
+        assertThatThrownBy(() -> disk.list(directory.resolve("x".repeat(300)))).isInstanceOf(IOException.class);
+        assertThat(disk.list(directory.resolve("absent"))).isEmpty();
+        assertThat(disk.exists(directory.resolve("file/below"))).isFalse();
+    }
+
     @Test
     void shouldDeleteAFileInStepsButKeepTheContentOfItsOtherName(@TempDir Path directory) throws IOException {
         byte[] bytes = new byte[(3 << 20) + 5];
