@@ -161,7 +161,10 @@ final class LogSegment {
             StoredEntry stored = parse(bytes, index);
             Entry entry = stored == null ? null : stored.restore(entryData);
             if (entry == null) {
-                throw new DamagedLogException("entry " + index + " in " + path + " has a wrong checksum");
+                throw new DamagedLogException("entry " + index + " in " + path
+                        + (stored == null
+                                ? " has a wrong checksum"
+                                : " refers to a blob file of that directory which is damaged or missing"));
             }
             entries.add(entry);
         }

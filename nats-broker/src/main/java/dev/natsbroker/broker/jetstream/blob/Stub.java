@@ -136,6 +136,15 @@ public record Stub(int originalLength, List<Reference> references, ByteBuffer ot
         return new Original(bytes, changed.getOrDefault(true, Set.of()), changed.getOrDefault(false, Set.of()));
     }
 
+    /** The blob files that have the damaged ranges of what was restored. */
+    public List<Path> damagedFiles(Original original, Path directory) {
+        return references.stream()
+                .filter(reference -> original.isDamaged(reference.at))
+                .map(reference -> BlobFiles.path(directory, reference.blob))
+                .distinct()
+                .toList();
+    }
+
     private static void read(Disk disk, Path path, List<Reference> wanted, ByteBuffer into) throws IOException {
         try (DiskFile file = disk.openExisting(path)) {
             for (Reference reference : wanted) {

@@ -239,7 +239,7 @@ final class LaneRecovery {
                 block.end(),
                 "The journal in " + directory + " is damaged: its blob files lack messages of the block at offset "
                         + block.offset() + " of " + block.path().getFileName()
-                        + ". Their streams report them as lost"));
+                        + ": " + blobs.damagedFilesOf(block) + ". Their streams report them as lost"));
     }
 
     /** Searches after the last intact block: if the final block is damaged, no later block reveals it. */

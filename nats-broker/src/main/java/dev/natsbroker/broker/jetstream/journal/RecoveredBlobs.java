@@ -10,8 +10,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** The blob files of a lane's journal during its recovery. Owned by the recovering thread. */
 final class RecoveredBlobs {
     private final Disk disk;
+    private final Path directory;
     private final BlobFiles blobs;
     private final List<Path> paths = new ArrayList<>();
-    private final Set<Block> lackingRecords = new HashSet<>();
+    private final Map<Block, List<Path>> lackingRecords = new HashMap<>();
 
     RecoveredBlobs(Disk disk, Path directory) {
         this.disk = disk;
+        this.directory = directory;
         this.blobs = new BlobFiles(disk, directory, BlobOptions.NONE, Runnable::run);
     }
 
@@ -34,14 +37,20 @@ final class RecoveredBlobs {
 
     /** Reads the records that the stub of a block refers to. */
     void check(Block block, Stub stub) throws IOException {
-        if (!blobs.restore(stub).damaged().isEmpty()) {
-            lackingRecords.add(block);
+        Stub.Original original = blobs.restore(stub);
+        if (!original.damaged().isEmpty()) {
+            lackingRecords.put(block, stub.damagedFiles(original, directory));
         }
         blobs.found(block.end(), stub);
     }
 
     boolean lackRecordsOf(Block block) {
-        return lackingRecords.contains(block);
+        return lackingRecords.containsKey(block);
+    }
+
+    /** The files that lack records of a block. */
+    List<Path> damagedFilesOf(Block block) {
+        return lackingRecords.getOrDefault(block, List.of());
     }
 
     /** Lets the assets refer to the records that they are about to replay: a copy might find no space. */
