@@ -159,6 +159,9 @@ final class Redelivery {
 
     /** Called when a pending or exhausted message was removed from the stream. */
     void gone(int entry) {
+        if (entry >= pending.limit() || !pending.isUsed(entry)) {
+            return; // it was damaged, and the read has removed it
+        }
         long sequence = pending.sequence(entry);
         boolean wasPending = pending.isPending(entry) && !pending.isDeferred(entry);
         long consumerSequence = pending.consumerSequence(entry);
