@@ -44,6 +44,8 @@ public final class SimulatedDisk implements Disk {
     private Predicate<Path> failingWrites = path -> false;
     private Predicate<Path> withoutSpace = path -> false;
     private Predicate<Path> failingOpens = path -> false;
+    private boolean failsAllReads;
+    private long failedReads;
     private boolean dead;
     private long imageAfter = Long.MAX_VALUE;
     private boolean imageOfPowerCut;
@@ -200,6 +202,20 @@ public final class SimulatedDisk implements Disk {
     /** Lets reads of these files fail. */
     public void failReads(Predicate<Path> files) {
         locked(() -> failingReads = files);
+    }
+
+    /** Lets every read fail while the files stay intact, or ends that. Returns how it was, for a check that has to read in between. */
+    public boolean failAllReads(boolean fails) {
+        return locked(() -> {
+            boolean before = failsAllReads;
+            failsAllReads = fails;
+            return before;
+        });
+    }
+
+    /** How many reads it has let fail. */
+    public long failedReads() {
+        return locked(() -> failedReads);
     }
 
     /** Lets writes to these files fail, having written nothing. */
@@ -452,7 +468,8 @@ public final class SimulatedDisk implements Disk {
         public int read(ByteBuffer target, long position) throws IOException {
             return call(() -> {
                 check();
-                if (failingReads.test(path)) {
+                if (failsAllReads || failingReads.test(path)) {
+                    failedReads++;
                     throw new IOException("Simulated failure to read " + path);
                 }
                 int length = (int) Math.max(0, Math.min(target.remaining(), file.size() - position));

@@ -111,6 +111,9 @@ public enum RefusalCause {
     STORE_FAILED(
             "has failed to store {message}",
             "Read the cause in the server's log, and let the publishers repeat the messages."),
+    READ_FAILED(
+            "has had {failure} to read from its disk",
+            "Check the disk and the limit of open files; the server's log names the file. The stream continues by itself."),
     NOT_LOADED(
             "has had {failure} to read what is stored",
             "Read the cause in the server's log, and restore the stream from a backup or create the consumer again."),

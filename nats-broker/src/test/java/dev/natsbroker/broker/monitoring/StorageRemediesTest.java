@@ -212,6 +212,27 @@ class StorageRemediesTest {
     }
 
     @Test
+    void shouldEndFailingReadsByRepairingTheDisk() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        start("", disk);
+        stream("");
+        publish(3, 10_000);
+        stop();
+        start("", disk);
+        disk.failAllReads(true);
+
+        assertThat(client.request("$JS.API.STREAM.MSG.GET.S", "{\"seq\":2}")).contains("10008");
+        expect("stream_failed", "check the disk");
+        assertThat(assertCounted(broker.view().refusals(), RefusalCause.READ_FAILED)
+                        .text())
+                .doesNotContain(folder.toString());
+        disk.failAllReads(false);
+
+        api("STREAM.MSG.GET.S", "{'seq':2}");
+        expectWorking();
+    }
+
+    @Test
     void shouldEndAFailedStoreByRepairingTheDisk() {
         SimulatedDisk disk = new SimulatedDisk(1);
         start("", disk);

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -205,7 +206,8 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         moveTo(Step.READING);
         entry.ask(consumers -> {
                     consumers.requireThere();
-                    return source.read(consumers.stream().store());
+                    StreamStore store = consumers.stream().store();
+                    return store.query(() -> source.read(store));
                 })
                 .whenCompleteAsync(this::haveRead, context.lane());
     }
@@ -215,7 +217,9 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
             return;
         }
         if (entries == null) {
-            end("500 stream is gone", String.valueOf(failure));
+            end(
+                    failure instanceof MissingMessageException ? "500 stream cannot be read" : "500 stream is gone",
+                    String.valueOf(failure));
             return;
         }
         entries.forEach(archive::add);

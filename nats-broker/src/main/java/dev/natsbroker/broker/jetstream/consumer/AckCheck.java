@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 import static dev.natsbroker.broker.jetstream.store.PendingMessages.NONE;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 
@@ -19,6 +20,8 @@ final class AckCheck {
         OWN,
         /** Another one's: the ack is ignored, and not confirmed. */
         FOREIGN,
+        /** A read has failed: the ack is ignored and not confirmed, like one that is lost. */
+        UNREADABLE,
         /** Nothing is left of the delivery to compare with. The ack changes nothing, but may repeat one whose confirmation was lost. */
         UNKNOWN
     }
@@ -40,6 +43,25 @@ final class AckCheck {
     }
 
     Verdict verdictOn(AckReply ack, boolean expectsAnswer) {
+        boolean outer = context.store.repeatableReads(true);
+        try {
+            readForRemoval(ack.streamSequence);
+            return compare(ack, expectsAnswer);
+        } catch (MissingMessageException e) {
+            return Verdict.UNREADABLE;
+        } finally {
+            context.store.repeatableReads(outer);
+        }
+    }
+
+    /** Reads what the removal of an acknowledged message needs, while the ack can still be ignored. */
+    private void readForRemoval(long sequence) {
+        if (!context.isKeptByLimits() && context.releasesStored(sequence)) {
+            context.store.readSubject(sequence, message);
+        }
+    }
+
+    private Verdict compare(AckReply ack, boolean expectsAnswer) {
         if (ack.isHandMade()) {
             return Verdict.OWN;
         }

@@ -101,7 +101,7 @@ final class AckTracker {
             return false;
         }
         AckCheck.Verdict verdict = check.verdictOn(reply, message.hasReply());
-        if (verdict == AckCheck.Verdict.FOREIGN) {
+        if (verdict == AckCheck.Verdict.FOREIGN || verdict == AckCheck.Verdict.UNREADABLE) {
             return false;
         }
         isOwn = verdict == AckCheck.Verdict.OWN;
@@ -188,7 +188,8 @@ final class AckTracker {
         int entry = pending.find(sequence);
         if (entry == PendingMessages.NONE) {
             if (isOwn) {
-                context.doneAgain(sequence, reply.isHandMade() ? 0 : reply.timeNanos);
+                return context.store.attempt(
+                        () -> context.doneAgain(sequence, reply.isHandMade() ? 0 : reply.timeNanos));
             }
             return true;
         }

@@ -2,13 +2,16 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
@@ -43,6 +46,8 @@ public final class Consumer implements StreamListener {
     private final ConsumerSubscriptions interests;
     private final ProgressReader progress;
     private final Runnable round = this::runRound;
+    private final Runnable deliver = this::deliver;
+    private final ResettableTimer readRetry;
     private boolean scheduled;
 
     /** Whether the last round had nobody to deliver to, and nothing has happened since. */
@@ -71,6 +76,7 @@ public final class Consumer implements StreamListener {
         this.consumerStore = consumerStore;
         this.created = created;
         Runnable schedule = this::schedule;
+        this.readRetry = new ResettableTimer(context.timers, context.clock, schedule);
         this.advisories = new ConsumerAdvisories(context);
         this.pendingCount = new PendingCount(context);
         this.extensions = new ConsumerExtensions(context, advisories, pendingCount, schedule);
@@ -109,6 +115,18 @@ public final class Consumer implements StreamListener {
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
         this.progress = new ProgressReader(context, requests, push, pendingCount, pause, redelivery, extensions);
+    }
+
+    /** Does the reads of {@link #begin} beforehand, where one that fails only refuses the consumer. */
+    public static void requireReadableStart(Stream stream, ConsumerConfig config) {
+        ReadableStore store = stream.store();
+        Instant time = config.optStartTime();
+        if (time != null || config.deliverPolicy() == DeliverPolicy.LAST) {
+            SubjectFilter filter = stream.filters().filterOf(config.filters());
+            store.query(() -> time == null
+                    ? store.lastMatching(filter, store.lastSequence())
+                    : store.nextMatching(filter, store.firstAtOrAfter(StartPosition.nanos(time))));
+        }
     }
 
     /** Sets the start position of a new consumer according to its deliver policy, and logs it. */
@@ -197,12 +215,12 @@ public final class Consumer implements StreamListener {
 
     /** The consumer info, with {@code shown} as its configuration. */
     public ConsumerInfo info(ConsumerConfig shown) {
-        return progress.info(shown, created, group);
+        return context.store.query(() -> progress.info(shown, created, group));
     }
 
     /** How it has fared lately. */
     public ConsumerProgress progress() {
-        return progress.read();
+        return context.store.query(progress::read);
     }
 
     /** Processes an ack whose subject names this consumer. */
@@ -254,6 +272,15 @@ public final class Consumer implements StreamListener {
         if (consumerStore.hasFailed()) {
             return; // a change that cannot be logged must not be applied
         }
+        if (!context.store.attempt(deliver) && !consumerStore.hasFailed()) {
+            state.log(consumerStore);
+            answers.answer();
+            readRetry.in(StreamContext.READ_RETRY_NANOS);
+        }
+    }
+
+    /** A failed read may end it anywhere: each part reads before it advances. */
+    private void deliver() {
         long now = progress.beginRound();
         if (inbound.takeHasAcks()) {
             inactivity.acknowledged(now);
@@ -462,7 +489,7 @@ public final class Consumer implements StreamListener {
      * @throws dev.natsbroker.broker.jetstream.model.JetStreamException if the deliver policy does not allow it
      */
     public long reset(long sequence) {
-        long from = new ResetRules(context).check(sequence);
+        long from = context.store.query(() -> new ResetRules(context).check(sequence));
         acks.settle(); // otherwise an ack in this batch would count as activity after the reset
         extensions.abandonHeld("the consumer was reset");
         extensions.rewind(from, sequence == 0);
@@ -514,6 +541,7 @@ public final class Consumer implements StreamListener {
         context.isOpen = false;
         interests.unsubscribe();
         context.stream.removeListener(this);
+        readRetry.cancel();
         inactivity.stop();
         pause.stop();
         delivery.stop();

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.message.DenialNotice;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.message.Message;
 import java.util.function.Function;
 
@@ -79,10 +80,18 @@ final class ConsumerInbound {
         if (!context.isOpen || replyLength == 0) {
             return;
         }
-        if (requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
-            schedule.run();
-        } else {
-            context.progress.clientSeen(context.clock.nanoTime()); // no round sees a request that is answered at once
+        boolean outer = context.store.repeatableReads(true);
+        try {
+            if (requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
+                schedule.run();
+            } else {
+                context.progress.clientSeen(
+                        context.clock.nanoTime()); // no round sees a request that is answered at once
+            }
+        } catch (MissingMessageException e) {
+            statuses.reject(buffer, replyOffset, replyLength, "503");
+        } finally {
+            context.store.repeatableReads(outer);
         }
     }
 

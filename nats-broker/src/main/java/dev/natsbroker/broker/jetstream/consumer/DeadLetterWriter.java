@@ -132,7 +132,7 @@ final class DeadLetterWriter {
             return false;
         }
         long sequence = pending.sequence(entry);
-        keep(sequence);
+        context.store.attempt(() -> keep(sequence)); // without a copy, the stream's message is read later
         if (pending.find(sequence) != PendingMessages.NONE) { // a read removes a damaged message
             var failure = new DeadLetterState.Failure(context.nuid.next(), reason.cause(), reason.message());
             context.state.extended().fail(entry, failure);
@@ -177,10 +177,11 @@ final class DeadLetterWriter {
             retry.resetIn(RETRY_NANOS);
         }
         while (!due.isEmpty() && window.size() < WINDOW && windowBytes < WINDOW_BYTES) {
-            Held held = due.remove();
+            Held held = due.element();
             if (isCurrent(held)) {
                 publish(held, target);
             }
+            due.remove(); // only now: the read may fail
         }
     }
 
@@ -236,6 +237,9 @@ final class DeadLetterWriter {
         Attempt attempt = attempts.get(reply);
         if (attempt == null || context.consumerStore.hasFailed() || !isStored(answer, attempt, reply)) {
             return;
+        }
+        if (!context.store.attempt(() -> context.releasesStored(attempt.held.sequence))) {
+            return; // the next retry gets this answer again
         }
         attempts.remove(reply);
         window.remove(reply);

@@ -7,9 +7,9 @@ import dev.natsbroker.broker.jetstream.model.SubjectLimit;
 import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
-import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import io.netty.util.collection.LongObjectHashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -123,13 +123,18 @@ final class KeyOrder {
                 ? new KeyRule[] {new HeaderKey()}
                 : settings.limits.stream().map(SubjectKey::new).toArray(KeyRule[]::new);
         clear();
-        try {
-            deriveKeys();
-            lacksKey = false;
-        } catch (MissingMessageException e) {
-            lacksKey = true;
+        lacksKey = !context.store.attempt(this::deriveKeys);
+        if (lacksKey) {
+            context.timers.after(StreamContext.READ_RETRY_NANOS, this::retry);
         }
         context.state.onSettled(this::settle);
+    }
+
+    private void retry() {
+        if (lacksKey && context.isOpen && !context.consumerStore.hasFailed()) {
+            configured();
+            onFreed.run();
+        }
     }
 
     /** Goes by sequences, because reading a damaged message can remove it. */
@@ -156,7 +161,7 @@ final class KeyOrder {
         return isByHeader ? context.read(sequence, stored) : context.readSubject(sequence, stored);
     }
 
-    /** Whether only other replicas have a pending message. Any message may have its key, so none may follow until the stream is repaired. */
+    /** Whether a pending message cannot be read. Any message may have its key, so none may follow until it can. */
     boolean lacksKey() {
         return lacksKey;
     }

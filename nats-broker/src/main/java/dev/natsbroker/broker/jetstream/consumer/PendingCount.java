@@ -17,6 +17,9 @@ final class PendingCount {
     /** Messages up to this sequence are in the count. */
     private long countedTo;
 
+    /** Whether a failed read has interrupted the last count. */
+    private boolean isUnknown;
+
     PendingCount(ConsumerContext context) {
         this.context = context;
         this.store = context.store;
@@ -24,6 +27,10 @@ final class PendingCount {
 
     /** Recounts after the filter or the position has changed, or many messages were removed. */
     void recount() {
+        isUnknown = !store.attempt(this::countAll);
+    }
+
+    private void countAll() {
         Cursor cursor = context.cursor;
         long from = cursor.resume();
         countedTo = store.lastSequence();
@@ -32,6 +39,10 @@ final class PendingCount {
 
     /** The number of messages now. */
     long value() {
+        if (isUnknown) {
+            countAll();
+            isUnknown = false;
+        }
         long last = store.lastSequence();
         if (last > countedTo) {
             count += context.isIndexed ? 0 : matchesBetween(Math.max(countedTo + 1, context.cursor.resume()), last);

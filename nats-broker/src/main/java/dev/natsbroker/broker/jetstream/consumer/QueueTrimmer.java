@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.QueueLimits;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -119,8 +120,15 @@ final class QueueTrimmer implements IncrementalTask {
         boolean wasTrimming = isTrimming;
         isTrimming = false; // also if the store throws
         if (context.isOpen && !context.consumerStore.hasFailed()) {
-            while (left > 0 && advance()) {
-                left -= COST;
+            boolean outer = store.repeatableReads(true);
+            try {
+                while (left > 0 && advance()) {
+                    left -= COST;
+                }
+            } catch (MissingMessageException e) {
+                ageTimer.in(LEAST_NANOS);
+            } finally {
+                store.repeatableReads(outer);
             }
             context.state.log(context.consumerStore);
         }
@@ -200,10 +208,11 @@ final class QueueTrimmer implements IncrementalTask {
             clear(); // damage has taken messages without notice
             return false;
         }
+        pendingCount.value();
         long sequence = message.sequence();
         from = sequence + 1;
         subtract(size());
-        pendingCount.value();
+
         pendingCount.delivered();
         context.cursor.resumeAt(from);
         if (context.state.pending().first() == PendingMessages.NONE && !context.cursor.hasList()) {

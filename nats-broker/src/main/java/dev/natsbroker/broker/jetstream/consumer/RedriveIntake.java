@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.subject.Subjects;
@@ -40,9 +41,14 @@ final class RedriveIntake {
                     ? skipped("has failed on it again, and cannot store a new dead letter")
                     : RedriveOutcome.TAKEN;
         }
-        return letter == null
-                ? skipped("does not have the message")
-                : consider(offer, letter, receipt == DeadLetterState.Receipt.WRITTEN);
+        if (letter == null) {
+            return skipped("does not have the message");
+        }
+        try {
+            return context.store.query(() -> consider(offer, letter, receipt == DeadLetterState.Receipt.WRITTEN));
+        } catch (MissingMessageException e) {
+            return waiting("cannot read its stream");
+        }
     }
 
     private RedriveOutcome consider(RedriveOffer offer, DeadLetter letter, boolean hasReceipt) {

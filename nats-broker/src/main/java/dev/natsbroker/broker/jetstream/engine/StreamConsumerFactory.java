@@ -31,6 +31,7 @@ public record StreamConsumerFactory(
      * @param whenIdle runs on the stream's lane when the consumer has been inactive for its inactive threshold
      */
     public ConsumerEntry create(Stream stream, ConsumerConfig config, String name, Instant created, Runnable whenIdle) {
+        Consumer.requireReadableStart(stream, config);
         ConsumerState state = new ConsumerState();
         ConsumerDefinition definition = new ConsumerDefinition(name, created, config);
         Consumer consumer = begin(stream, definition, state, whenIdle);

@@ -374,7 +374,7 @@ public final class StreamConsumers {
         StoredMessage message = new StoredMessage();
         StreamConfig config = stream.config();
         boolean concernsConsumers = !config.sealed() && !config.denyDelete() && !consumers.isEmpty();
-        if (concernsConsumers && stream.store().readSubject(sequence, message)) {
+        if (concernsConsumers && stream.store().query(() -> stream.store().readSubject(sequence, message))) {
             byte[] subject = Arrays.copyOfRange(message.buffer(), message.subjectOffset(), message.headersOffset());
             stream.listenersThatMayOverlap(SubjectFilter.of(subject))
                     .forEach(listener -> ((Consumer) listener).beforeDelete(sequence));
@@ -387,7 +387,12 @@ public final class StreamConsumers {
                 return whenShown(keepers, true);
             }
         }
-        stream.operations().delete(sequence, erase);
+        boolean outer = stream.store().repeatableReads(true);
+        try {
+            stream.operations().delete(sequence, erase);
+        } finally {
+            stream.store().repeatableReads(outer);
+        }
         return stream.operations().whenDurable(true);
     }
 

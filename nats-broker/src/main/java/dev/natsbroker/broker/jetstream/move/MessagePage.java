@@ -30,6 +30,10 @@ public final class MessagePage {
 
     /** The page that begins at a sequence. */
     public static byte[] read(StreamStore store, long from) {
+        return store.query(() -> encode(store, from));
+    }
+
+    private static byte[] encode(StreamStore store, long from) {
         long beyondIds = store.ids().forEach(from, IDS_MAX, (sequence, date, id, offset, length) -> {});
         MessagePage messages = new MessagePage();
         long end = messages.addMessages(store, from, beyondIds == 0 ? store.lastSequence() : beyondIds - 1);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.redrive;
 import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
 import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
 import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.operation.OperationState;
@@ -107,7 +108,15 @@ final class LetterRemoval {
     private void askPage() {
         state = state.to(State.ASKING);
         RedriveNote.Range range = unread;
-        Map<Long, Watched> page = range == null ? watched.tailMap(askedUpTo, false) : read(range);
+        Map<Long, Watched> page;
+        try {
+            page = range == null
+                    ? watched.tailMap(askedUpTo, false)
+                    : stream.store().query(() -> read(range));
+        } catch (MissingMessageException e) {
+            pacer.backOff(false);
+            return;
+        }
         offers.send(
                 page.values().stream().limit(INQUIRIES_MAX).map(this::inquiryOf).toList(), this::answered);
     }

@@ -113,8 +113,12 @@ final class Redrive extends Operation<Redrive.State> {
         RedriveSelection selection = wanted.upTo(stream.committed());
         ReadableStore store = stream.store();
         SubjectFilter filter = SubjectFilter.of(selection.filter());
-        long beyond = selection.to() < store.lastSequence() ? store.countMatching(filter, selection.to() + 1) : 0;
-        long count = selection.from() > selection.to() ? 0 : store.countMatching(filter, selection.from()) - beyond;
+        long beyond = selection.to() < store.lastSequence()
+                ? store.query(() -> store.countMatching(filter, selection.to() + 1))
+                : 0;
+        long count = selection.from() > selection.to()
+                ? 0
+                : store.query(() -> store.countMatching(filter, selection.from())) - beyond;
         return new RedriveNote.Progress(State.PACING.shown(), selection, selection.from(), List.of(), 0, 0, count, "");
     }
 
@@ -156,7 +160,11 @@ final class Redrive extends Operation<Redrive.State> {
         long most = selection.rate() == 0
                 ? StoredLetter.Page.LETTERS_MAX
                 : Math.min(StoredLetter.Page.LETTERS_MAX, 1 + selection.rate() / PAGES_PER_SECOND);
-        page = page.next(stream.store(), filter, next, selection.to(), most, ahead);
+        if (!stream.store()
+                .attempt(() -> page = page.next(stream.store(), filter, next, selection.to(), most, ahead))) {
+            pacer.backOff(false);
+            return;
+        }
         long begun = stream.services().clock().nanoTime();
         moveTo(State.OFFERING);
         offers.send(

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *       subject + headers + payload + 16).
  *   <li>A read of a damaged message reports it (see {@link #damage}) and treats it as deleted. A replica throws instead, and its stream is
  *       stopped: so a stream reads before it changes anything, never in between.
+ *   <li>Any query throws {@link MissingMessageException} if the disk fails a read. The store then fails too, and is recovered with its stream,
+ *       because the caller may be in the middle of a change. A caller that is not says so by {@link #repeatableReads}.
  * </ul>
  *
  * <p>A read by sequence, and the last message or the count of a subject, take constant time. {@link #nextMatching} with a literal filter must
@@ -30,7 +33,7 @@ public interface ReadableStore {
     /** The highest sequence that was ever assigned. */
     long lastSequence();
 
-    /** The time of the oldest message, 0 if there is none. */
+    /** The time of the oldest message, 0 if there is none or it cannot be read. */
     long firstTimeNanos();
 
     /** The time of the last stored or skipped message, 0 if there never was one; removals do not change it. */
@@ -41,6 +44,39 @@ public interface ReadableStore {
 
     /** The accounted size of a message. */
     long sizeOf(int subjectLength, int headersLength, int payloadLength);
+
+    /**
+     * Sets whether the caller can repeat or refuse its work after a failed read, so that the store need not fail. A replica fails anyway, and leaves
+     * the work to another one.
+     *
+     * @return the previous setting, which the caller restores
+     */
+    default boolean repeatableReads(boolean areRepeatable) {
+        return false;
+    }
+
+    /** Evaluates a query with {@link #repeatableReads}; the exception of a failed read is the caller's answer. */
+    default <T> T query(Supplier<T> query) {
+        boolean outer = repeatableReads(true);
+        try {
+            return query.get();
+        } finally {
+            repeatableReads(outer);
+        }
+    }
+
+    /** Runs work with {@link #repeatableReads}; false if a read has failed, so that the caller has to repeat it later. */
+    default boolean attempt(Runnable work) {
+        boolean outer = repeatableReads(true);
+        try {
+            work.run();
+            return true;
+        } catch (MissingMessageException e) {
+            return false;
+        } finally {
+            repeatableReads(outer);
+        }
+    }
 
     /** Whether a message exists, as far as is known without reading it. */
     boolean has(long sequence);
@@ -70,6 +106,31 @@ public interface ReadableStore {
 
     /** The sequence of the last message of a literal subject, or 0. */
     long lastOf(byte[] subject, int offset, int length);
+
+    /** The last message of a literal subject if that is lost, and was neither replaced nor removed since; otherwise 0. */
+    default long lostLastOf(byte[] subject, int offset, int length) {
+        return 0;
+    }
+
+    /** The highest {@link #lostLastOf} of the matching subjects that is not above {@code upToSequence}, or 0. */
+    default long lostLastMatching(SubjectFilter filter, long upToSequence) {
+        return 0;
+    }
+
+    /**
+     * Reads the last message of a literal subject; returns whether it has one.
+     *
+     * @throws MissingMessageException also if that message is lost: an older one is not the subject's value
+     */
+    default boolean readLast(byte[] subject, int offset, int length, StoredMessage into) {
+        long last = lastOf(subject, offset, length);
+        boolean isRead = read(last, into);
+        long lost = !isRead && has(last) ? last : lostLastOf(subject, offset, length);
+        if (lost > 0) {
+            throw MissingMessageException.damaged(lost);
+        }
+        return isRead;
+    }
 
     /** How many messages a literal subject has. */
     long countOf(byte[] subject, int offset, int length);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
@@ -41,6 +42,9 @@ final class AgeLimit {
 
     /** The cost of reading and removing a message, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
+
+    /** In place of a deadline: the search continues at once. */
+    private static final long MORE_TO_PASS = Long.MIN_VALUE / 4;
 
     private static final int GONE_MAX = 1_024;
     private static final byte[] KV_PURGE = "PURGE".getBytes(StandardCharsets.US_ASCII);
@@ -119,12 +123,20 @@ final class AgeLimit {
     /** Finds the TTLs of the existing messages (those stored meanwhile are registered anyway), then removes expired messages. */
     private CompletableFuture<Void> recoverTtls() {
         ttls.clear();
-        long last = store.lastSequence();
-        long[] next = {1};
+        return recoverTtls(1, store.lastSequence());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the rest of an interrupted search
+    private CompletableFuture<Void> recoverTtls(long first, long last) {
+        long[] next = {first};
+        Runnable step = () -> next[0] = recoverTtl(next[0], last);
         IncrementalTask search = work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && !context.isClosed()) {
-                next[0] = recoverTtl(next[0], last);
+                if (!store.attempt(step)) {
+                    context.retryLater(() -> recoverTtls(next[0], last));
+                    break;
+                }
                 left -= COST;
             }
             return Math.max(0, left);
@@ -192,9 +204,22 @@ final class AgeLimit {
 
     /** Removes some expired messages, see {@link IncrementalTask#step}. */
     private int expireSome(int work) {
-        if (context.isClosed()) {
+        if (context.isClosed() || store.hasFailed()) {
             return work;
         }
+        boolean outer = store.repeatableReads(true);
+        try {
+            return expireDue(work);
+        } catch (MissingMessageException e) {
+            usage.flush();
+            arm(times.now());
+            return work;
+        } finally {
+            store.repeatableReads(outer);
+        }
+    }
+
+    private int expireDue(int work) {
         long now = times.now();
         int left = expireByAge(now, work);
         left = expireByDeadline(ahead, MissCause.MAX_AGE, now, left);
@@ -219,8 +244,12 @@ final class AgeLimit {
         }
         for (int i = 0; i < PASSED_MAX; i++) {
             long sequence = store.nextMatching(SubjectFilter.ALL, Math.max(ageFrom, store.firstSequence()));
-            if (sequence == 0 || !store.read(sequence, message)) {
+            if (sequence == 0) {
                 return Long.MAX_VALUE;
+            }
+            if (!store.read(sequence, message)) {
+                ageFrom = sequence + 1; // it is damaged, and those behind it still expire
+                continue;
             }
             long deadline = MessageTimes.later(storedAt(message), maxAge);
             if (!times.wasAhead(sequence, message.timeNanos())) {
@@ -231,16 +260,17 @@ final class AgeLimit {
             }
             ageFrom = sequence + 1;
         }
-        return 0; // more messages to skip: continue immediately
+        return MORE_TO_PASS;
     }
 
     private int expireByAge(long now, int work) {
         for (int left = work; left > 0; left -= COST + listeners.removalCost()) {
-            if (nextByAge() > now) {
+            long deadline = nextByAge();
+            if (deadline > now) {
                 return left;
             }
-            if (message.sequence() < ageFrom) {
-                return 0; // the message is tracked in ahead
+            if (deadline == MORE_TO_PASS) {
+                return 0;
             }
             if (ttlOf(message) == MessageTtl.NEVER) {
                 ageFrom = message.sequence() + 1;
@@ -256,8 +286,14 @@ final class AgeLimit {
             if (deadlines.next() > now) {
                 return left;
             }
-            if (store.read(deadlines.poll(), message)) {
-                expire(cause);
+            long sequence = deadlines.poll();
+            try {
+                if (store.read(sequence, message)) {
+                    expire(cause);
+                }
+            } catch (MissingMessageException e) {
+                deadlines.add(sequence, now);
+                throw e;
             }
         }
         return 0;

@@ -48,6 +48,16 @@ final class InterestRetention {
 
     /** A consumer no longer needs {@code sequence}. Returns whether the message was removed. */
     boolean acknowledged(long sequence) {
+        // The consumer has moved on, and would not ask again.
+        boolean outer = store.repeatableReads(false);
+        try {
+            return removeIfSpent(sequence);
+        } finally {
+            store.repeatableReads(outer);
+        }
+    }
+
+    private boolean removeIfSpent(long sequence) {
         boolean removed = context.config().retention() != RetentionPolicy.LIMITS
                 && store.readSubject(sequence, message)
                 && !listeners.needs(message)
@@ -96,11 +106,15 @@ final class InterestRetention {
 
     private void beginSweep(SubjectFilter filter, long fromSequence, long last, Predicate<StoredMessage> isSpent) {
         long[] next = {Math.max(fromSequence, store.firstSequence())};
+        Runnable step = () -> next[0] = sweep(filter, next[0], last, isSpent);
         boolean isShort = last - next[0] < AWAITED_MAX;
         CompletableFuture<Void> ended = context.services().work().complete(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && isOn()) {
-                next[0] = sweep(filter, next[0], last, isSpent);
+                if (!store.attempt(step)) {
+                    context.retryLater(() -> beginSweep(filter, next[0], last, isSpent));
+                    break;
+                }
                 left -= COST + listeners.removalCost();
             }
             usage.flush();

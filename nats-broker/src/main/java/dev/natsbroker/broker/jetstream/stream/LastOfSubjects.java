@@ -35,6 +35,10 @@ public final class LastOfSubjects implements IncrementalTask {
     @Override
     public int step(int work) {
         boolean hasMore = subjects.next(work, (subject, offset, length, messages, first, last) -> {
+            long lost = store.lostLastOf(subject, offset, length);
+            if (lost > 0 && lost <= end) {
+                return true; // an older message is not the subject's value
+            }
             if (last <= end) {
                 add(last);
             } else if (first <= end) {

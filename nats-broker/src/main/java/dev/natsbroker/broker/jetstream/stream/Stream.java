@@ -134,7 +134,13 @@ public final class Stream {
 
     private @Nullable ApiError publishScheduled(IncomingMessage message) {
         ingest.transform(message);
-        return ingest.publish(message) == 0 ? ingest.rejection() : null;
+        // A schedule can fire again, but the effects of its stored message cannot be repeated.
+        boolean outer = store().repeatableReads(false);
+        try {
+            return ingest.publish(message) == 0 ? ingest.rejection() : null;
+        } finally {
+            store().repeatableReads(outer);
+        }
     }
 
     // ---- lifecycle ----

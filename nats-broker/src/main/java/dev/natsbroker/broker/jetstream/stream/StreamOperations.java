@@ -6,6 +6,8 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -113,7 +115,7 @@ public final class StreamOperations {
     public CompletableFuture<Void> subjects(String filter, SubjectTotals totals) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         SubjectListing subjects = store.listSubjects(SubjectFilter.of(filter));
-        context.services().work().begin(work -> {
+        beginQuery(shown, work -> {
             if (subjects.next(work, totals)) {
                 return 0;
             }
@@ -153,7 +155,7 @@ public final class StreamOperations {
         CompletableFuture<ReadyFilter> ready = new CompletableFuture<>();
         boolean isLastPerSubject = config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT;
         LastOfSubjects lasts = isLastPerSubject ? new LastOfSubjects(store, filter, store.lastSequence()) : null;
-        context.services().work().begin(work -> {
+        beginQuery(ready, work -> {
             int left = filter.prepare(work);
             left = left > 0 ? store.prepare(filter, left) : 0;
             left = left > 0 && lasts != null ? lasts.step(left) : left;
@@ -163,6 +165,18 @@ public final class StreamOperations {
             return left;
         });
         return ready;
+    }
+
+    /** Runs a query in steps; a failed read ends it, and fails its {@code result}. */
+    private void beginQuery(CompletableFuture<?> result, IncrementalTask query) {
+        context.services().work().begin(work -> {
+            try {
+                return store.query(() -> query.step(work));
+            } catch (MissingMessageException e) {
+                result.completeExceptionally(e);
+                return work;
+            }
+        });
     }
 
     private List<Long> deleted() {

@@ -29,6 +29,11 @@ record KeySample(List<String> keys) {
     /** Called on the partition's lane. */
     static KeySample of(ReadableStore store, Partition partition) {
         List<String> keys = new ArrayList<>();
+        store.attempt(() -> collect(store, partition, keys));
+        return new KeySample(keys);
+    }
+
+    private static void collect(ReadableStore store, Partition partition, List<String> keys) {
         StoredMessage message = new StoredMessage();
         long first = Math.max(Math.max(1, store.firstSequence()), store.lastSequence() - MESSAGES_MAX + 1);
         long bytes = 0;
@@ -38,7 +43,6 @@ record KeySample(List<String> keys) {
                 keys.add(keyOf(message, partition));
             }
         }
-        return new KeySample(keys);
     }
 
     private static String keyOf(StoredMessage message, Partition partition) {

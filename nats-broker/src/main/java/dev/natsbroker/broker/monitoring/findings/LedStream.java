@@ -51,6 +51,7 @@ record LedStream(
         Map<Boolean, List<LedConsumer>> byDirect = consumers.all().stream()
                 .map(each -> new LedConsumer(each.config(), each.info(each.config()), each.progress()))
                 .collect(Collectors.partitioningBy(each -> each.config().direct()));
+        long firstTime = store.firstTimeNanos();
         return new LedStream(
                 StreamFigures.of(consumers),
                 cluster == null ? List.of() : cluster.replicas(),
@@ -58,8 +59,7 @@ record LedStream(
                 byDirect.getOrDefault(false, List.of()),
                 byDirect.getOrDefault(true, List.of()),
                 stream.scheduleCount(),
-                Duration.ofNanos(
-                        store.messages() == 0 ? 0 : stream.ageOf(store.firstSequence(), store.firstTimeNanos())));
+                Duration.ofNanos(firstTime == 0 ? 0 : stream.ageOf(store.firstSequence(), firstTime)));
     }
 
     Stream<LedConsumer> allConsumers() {

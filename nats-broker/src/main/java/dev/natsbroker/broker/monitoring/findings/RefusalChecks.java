@@ -63,6 +63,7 @@ record RefusalChecks(Inspection inspection) {
             case INVALID_SUBJECT, SUBSCRIPTION_LIMIT, REQUEST_LIMIT, REQUEST_DROPPED, MQTT_LIMIT ->
                 Rule.once(FindingKind.REQUESTS_REFUSED);
             case REQUEST_FAILED, MQTT_STORE_FAILED -> Rule.repeated(FindingKind.REQUESTS_REFUSED);
+            case READ_FAILED -> Rule.outage(FindingKind.STREAM_FAILED);
             case REPLICATION_DROPPED -> Rule.repeated(FindingKind.INTERNAL_ERROR);
             case INTERNAL_ERROR -> Rule.once(FindingKind.INTERNAL_ERROR);
             case HANDSHAKE_ABANDONED,

@@ -129,24 +129,27 @@ class DamagedMessagesTest {
     }
 
     @Test
-    void shouldTakeTheLastIntactOneOfASubject() {
-        assertThat(payloads(ask("$JS.API.DIRECT.GET.S", "{\"last_by_subj\":\"s.0\"}")))
-                .containsExactly("message 15.");
+    void shouldNotTakeAnOlderOneForTheLastOfASubject() {
+        assertDamaged(ask("$JS.API.DIRECT.GET.S", "{\"last_by_subj\":\"s.0\"}"));
     }
 
     @Test
-    void shouldTakeTheLastIntactOneOfASubjectThatIsNamedInTheRequest() {
-        assertThat(payloads(ask("$JS.API.DIRECT.GET.S.s.0", ""))).containsExactly("message 15.");
+    void shouldNotTakeAnOlderOneOfASubjectThatIsNamedInTheRequest() {
+        assertDamaged(ask("$JS.API.DIRECT.GET.S.s.0", ""));
     }
 
     @Test
-    void shouldTakeTheLastIntactOnesOfManySubjects() {
+    void shouldNotTakeAnOlderOneAmongTheLastOfManySubjects() {
         List<EngineLife.Heard> answers =
                 ask("$JS.API.DIRECT.GET.S", "{\"multi_last\":[\"s.0\",\"s.1\",\"s.2\",\"s.3\",\"s.4\"]}");
 
-        assertThat(payloads(answers))
-                .containsExactlyInAnyOrder("message 15.", "message 16.", "message 17.", "message 18.", "message 19.");
-        assertThat(answers.get(answers.size() - 1).headers()).startsWith("NATS/1.0 204");
+        assertDamaged(answers);
+    }
+
+    private static void assertDamaged(List<EngineLife.Heard> answers) {
+        assertThat(answers)
+                .singleElement()
+                .satisfies(answer -> assertThat(answer.headers()).startsWith("NATS/1.0 500"));
     }
 
     @Test

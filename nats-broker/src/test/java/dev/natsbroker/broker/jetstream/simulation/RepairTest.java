@@ -88,6 +88,54 @@ class RepairTest {
     }
 
     @Test
+    void shouldLoseNothingWhileNoReplicaCanRead() {
+        create("s");
+        addConsumer("c");
+        publish("s", 30);
+        world.runFor(SETTLING);
+        List<String> delivered = new ArrayList<>();
+
+        world.servers.values().forEach(server -> server.disk.failAllReads(true));
+        for (int second = 0; second < 20; second++) {
+            if (second == 8) {
+                world.servers.values().forEach(server -> server.disk.failAllReads(false));
+            }
+            client.ask("$JS.API.CONSUMER.MSG.NEXT.s.c", List.of(), "30", each -> delivered.add(each.payload()));
+            world.runFor(Duration.ofSeconds(1));
+        }
+        cluster.awaitHealth();
+
+        assertThat(delivered.stream().filter(text -> !text.isEmpty()).distinct())
+                .hasSize(30);
+        assertThat(world.story)
+                .anyMatch(line -> line.contains("Cannot read"))
+                .noneMatch(line -> line.contains("damaged"));
+        List.of("S1", "S2", "S3")
+                .forEach(server -> assertThat(client.sequencesAt(server, "s")).hasSize(30));
+    }
+
+    @Test
+    void shouldRefuseAKeyThatIsLostOnAllReplicasAlsoOnANewOne() {
+        create("s");
+        publish("s", 30);
+        world.runFor(SETTLING);
+        world.servers.values().forEach(server -> new Damage(world, server.disk).toMessages(number -> number == 30));
+        client.order("STREAM.MSG.GET.s", "{'last_by_subj':'s'}");
+        world.runFor(SETTLING);
+        stop("S3");
+        cluster.start("S3", cluster.emptyDisk("S3"));
+        cluster.awaitHealth();
+
+        for (String server : List.of("S1", "S2", "S3")) {
+            lead(server, "s");
+            client.gather(
+                    "$JS.API.STREAM.MSG.GET.s",
+                    "{'last_by_subj':'s'}",
+                    answer -> answer.payload().contains("message 30 is damaged"));
+        }
+    }
+
+    @Test
     void shouldResumeAfterARestart() {
         create("s");
         stop("S3");

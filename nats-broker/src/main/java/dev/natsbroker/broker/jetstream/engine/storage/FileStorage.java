@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine.storage;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.log.LogScheduler;
 import dev.natsbroker.broker.jetstream.engine.log.StreamQuantum;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.StoreCompression;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -13,6 +14,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -109,10 +111,20 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
         reportDamage(serverLog, account, store);
     }
 
-    /** Logs what was found damaged since the last call. */
+    /** Logs what was found damaged or unreadable since the last call. */
     public static void reportDamage(ServerLog log, String account, FileStreamStore store) {
         String stream = "JetStream: stream '" + account + " > " + store.name() + "': ";
         store.newlyMended().forEach(line -> log.warn(stream + "nothing is lost, but: " + line));
+        IOException readError = store.newReadError();
+        if (readError != null) {
+            log.error(stream + readError.getMessage() + ". Its readers wait until the disk works again");
+            log.refused(
+                    Level.DEBUG,
+                    RefusalCause.READ_FAILED
+                            .of("A file cannot be read: " + FailureText.of(readError))
+                            .in(account)
+                            .ofStream(store.name()));
+        }
         for (String line : store.newDamage()) {
             log.error(stream + line); // it names files, which a refusal must not
             log.refused(

@@ -33,6 +33,7 @@ import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
+import dev.natsbroker.broker.jetstream.store.file.state.LostSubjects;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
 import java.io.IOException;
@@ -234,6 +235,29 @@ public final class FileStreamStore implements StreamStore {
     }
 
     // --- reading
+
+    @Override
+    public boolean repeatableReads(boolean areRepeatable) {
+        return context.readErrors().repeatable(areRepeatable);
+    }
+
+    @Override
+    public long lostLastOf(byte[] subject, int offset, int length) {
+        long sequence = context.damage().subjects().sequenceOf(subject, offset, length);
+        return context.damage().isLost(sequence) ? sequence : 0;
+    }
+
+    @Override
+    public long lostLastMatching(SubjectFilter filter, long upToSequence) {
+        LostSubjects lost = context.damage().subjects();
+        return lost.isEmpty()
+                ? 0
+                : lost.between(filter, 1, upToSequence).stream()
+                        .mapToLong(LostSubjects.Entry::sequence)
+                        .filter(context.damage()::isLost)
+                        .max()
+                        .orElse(0);
+    }
 
     @Override
     public boolean has(long sequence) {
@@ -459,6 +483,11 @@ public final class FileStreamStore implements StreamStore {
     @Override
     public @Nullable StoreDamage damage() {
         return context.damage().get();
+    }
+
+    /** The latest read that the disk has failed since the last call, or null. */
+    public @Nullable IOException newReadError() {
+        return context.readErrors().takeLatest();
     }
 
     /** The damage found since the last call, for the log. */

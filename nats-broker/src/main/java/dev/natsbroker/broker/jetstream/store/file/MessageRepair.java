@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentPatches;
+import dev.natsbroker.broker.jetstream.store.file.state.LostSubjects;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ record MessageRepair(StoreContext context, FileMessages messages) {
     Batch plan(List<RepairPage> pages) {
         List<byte[]> records = pages.stream()
                 .flatMap(page -> page.items.stream())
+                .filter(record -> RecordCodec.sequence(record, 0) > 0)
                 .filter(record -> context.missing().lacks(RepairPart.MESSAGES, RecordCodec.sequence(record, 0)))
                 .toList();
         SequenceRanges ranges = new SequenceRanges();
@@ -66,11 +68,30 @@ record MessageRepair(StoreContext context, FileMessages messages) {
                     first, last, (start, end) -> context.missing().add(RepairPart.DELETIONS, start, end)));
             page.deleted.forEach(this::delete);
             page.lost.forEach(this::giveUp);
+            page.items.stream()
+                    .filter(record -> RecordCodec.sequence(record, 0) == 0)
+                    .forEach(this::takeLostSubject);
             confirm(next, page);
             next = page.end() + 1;
         }
         batch.fetched.forEach((first, last) -> context.missing().remove(RepairPart.MESSAGES, first, last));
         return obsolete;
+    }
+
+    /** A lost subject as an item of a page. It has the sequence 0, which release 0.5.0 passes over, and the real one in place of the time. */
+    static byte[] recordOf(LostSubjects.Entry lost) {
+        byte[] record = new byte[RecordCodec.HEADER + lost.subject().length];
+        System.arraycopy(lost.subject(), 0, record, RecordCodec.HEADER, lost.subject().length);
+        new RecordCodec().encodePlain(record, 0, RecordCodec.SKIP, 0, lost.sequence(), lost.subject().length);
+        return record;
+    }
+
+    private void takeLostSubject(byte[] record) {
+        long sequence = RecordCodec.time(record, 0);
+        int length = record.length - RecordCodec.HEADER;
+        if (messages.subjects().find(record, RecordCodec.HEADER, length).last() < sequence) {
+            context.damage().subjects().add(record, RecordCodec.HEADER, length, sequence);
+        }
     }
 
     /** Resolves the doubtful deletions in a page: a message that the other replica certainly has is not deleted. */

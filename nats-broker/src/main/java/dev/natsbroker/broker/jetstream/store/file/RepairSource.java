@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
@@ -135,6 +136,11 @@ record RepairSource(StoreContext context, FileMessages messages, FileMetadata me
             }
             long end = Math.min(next - 1, request.to());
             sortOut(end);
+            if (request.part() == RepairPart.MESSAGES && lost.count() > 0) {
+                context.damage().subjects().between(SubjectFilter.ALL, request.from(), end).stream()
+                        .filter(each -> lost.contains(each.sequence()))
+                        .forEach(each -> add(MessageRepair.recordOf(each)));
+            }
             return end;
         }
 

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.stream.check.CounterTotals;
@@ -80,6 +81,17 @@ final class BatchChecks {
     /** Why the next message of the batch is rejected, or null. */
     @Nullable
     ApiError check(IncomingMessage incoming) {
+        boolean outer = store.repeatableReads(true);
+        try {
+            return decide(incoming);
+        } catch (MissingMessageException e) {
+            return e.error();
+        } finally {
+            store.repeatableReads(outer);
+        }
+    }
+
+    private @Nullable ApiError decide(IncomingMessage incoming) {
         StreamConfig config = context.config();
         NewMessage message = incoming.message();
         duplicateOf = 0;
@@ -243,7 +255,10 @@ final class BatchChecks {
         return config.discardNewPerSubject()
                         && config.maxMsgsPerSubject() > 0
                         && !incoming.headers().hasValue(PublishHeader.ROLLUP)
-                        && store.countOf(message.subject, message.subjectOffset, message.subjectLength) + own.messages
+                        && store.countOf(message.subject, message.subjectOffset, message.subjectLength)
+                                        + own.messages
+                                        + Long.signum(store.lostLastOf(
+                                                message.subject, message.subjectOffset, message.subjectLength))
                                 > config.maxMsgsPerSubject()
                 ? "maximum messages per subject exceeded"
                 : null;

@@ -78,7 +78,7 @@ final class CounterRule {
         String sources = "";
         NewMessage message = incoming.message();
         ReadableStore store = context.store();
-        if (store.read(store.lastOf(message.subject, message.subjectOffset, message.subjectLength), last)) {
+        if (store.readLast(message.subject, message.subjectOffset, message.subjectLength, last)) {
             BigInteger stored = total(last.buffer(), last.payloadOffset(), last.payloadLength());
             if (stored == null) {
                 return JetStreamError.MESSAGE_COUNTER_BROKEN.toError();

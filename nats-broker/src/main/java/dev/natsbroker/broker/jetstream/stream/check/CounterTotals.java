@@ -75,8 +75,7 @@ public final class CounterTotals {
 
     private @Nullable BigInteger stored(NewMessage message) {
         ReadableStore store = context.store();
-        long sequence = store.lastOf(message.subject, message.subjectOffset, message.subjectLength);
-        return store.read(sequence, last)
+        return store.readLast(message.subject, message.subjectOffset, message.subjectLength, last)
                 ? CounterRule.total(last.buffer(), last.payloadOffset(), last.payloadLength())
                 : BigInteger.ZERO;
     }

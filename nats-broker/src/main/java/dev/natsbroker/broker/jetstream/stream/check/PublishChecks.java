@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -100,6 +101,17 @@ public final class PublishChecks {
 
     /** Runs all checks for a message that is not part of a batch. */
     public Verdict check(IncomingMessage incoming) {
+        boolean outer = store.repeatableReads(true);
+        try {
+            return decide(incoming);
+        } catch (MissingMessageException e) {
+            return reject(e.error());
+        } finally {
+            store.repeatableReads(outer);
+        }
+    }
+
+    private Verdict decide(IncomingMessage incoming) {
         StreamConfig config = context.config();
         NewMessage message = incoming.message();
         long size = size(message);
@@ -215,12 +227,20 @@ public final class PublishChecks {
         PublishHeaders headers = incoming.headers();
         NewMessage message = incoming.message();
         if (!headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
-            return store.lastOf(message.subject, message.subjectOffset, message.subjectLength);
+            return lastOf(message.subject, message.subjectOffset, message.subjectLength);
         }
         byte[] other = headers.copy(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT);
-        return Subjects.isLiteral(other, 0, other.length)
-                ? store.lastOf(other, 0, other.length)
-                : store.lastMatching(SubjectFilter.of(other), store.lastSequence());
+        if (Subjects.isLiteral(other, 0, other.length)) {
+            return lastOf(other, 0, other.length);
+        }
+        SubjectFilter filter = SubjectFilter.of(other);
+        return Math.max(
+                store.lastMatching(filter, store.lastSequence()), store.lostLastMatching(filter, store.lastSequence()));
+    }
+
+    /** A damaged message still holds its subject. */
+    private long lastOf(byte[] subject, int offset, int length) {
+        return Math.max(store.lastOf(subject, offset, length), store.lostLastOf(subject, offset, length));
     }
 
     private boolean isDuplicate(IncomingMessage incoming, StreamConfig config) {
@@ -323,10 +343,14 @@ public final class PublishChecks {
         if (!tooMany && !tooLarge && !config.discardNewPerSubject()) {
             return null;
         }
-        boolean replaces = config.maxMsgsPerSubject() > 0
-                && store.countOf(message.subject, message.subjectOffset, message.subjectLength)
-                        >= config.maxMsgsPerSubject();
-        if (replaces && config.discardNewPerSubject() && !incoming.headers().hasValue(PublishHeader.ROLLUP)) {
+        long max = config.maxMsgsPerSubject();
+        long count = max > 0 ? store.countOf(message.subject, message.subjectOffset, message.subjectLength) : 0;
+        boolean replaces = max > 0 && count >= max;
+        long lost = Long.signum(store.lostLastOf(message.subject, message.subjectOffset, message.subjectLength));
+        if (max > 0
+                && count + lost >= max
+                && config.discardNewPerSubject()
+                && !incoming.headers().hasValue(PublishHeader.ROLLUP)) {
             return "maximum messages per subject exceeded";
         }
         if (tooMany && !replaces) {

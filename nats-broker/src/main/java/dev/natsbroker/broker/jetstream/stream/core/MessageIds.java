@@ -175,6 +175,12 @@ public final class MessageIds {
     /** Releases expired ids even if nothing is published to the stream any more. */
     private void release() {
         timer = null;
+        if (!store.attempt(this::expireAndWait) && !context.isClosed()) {
+            timer = context.services().lane().timers().after(LEAST_NANOS, this::release);
+        }
+    }
+
+    private void expireAndWait() {
         long now = times.now();
         expire(now);
         if (table.size() > outliving && !context.isClosed()) {

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state that all parts of a stream share: its configuration, store, lane, account and phase. Owned by the lane; any thread may read the
@@ -15,6 +16,9 @@ public final class StreamContext {
         ACTIVE,
         CLOSED
     }
+
+    /** The pause before work is repeated that a failed read has interrupted. */
+    public static final long READ_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final StreamServices services;
     private final StreamHost host;
@@ -73,6 +77,15 @@ public final class StreamContext {
     /** Whether the stream has stopped. */
     public boolean isClosed() {
         return phase == Phase.CLOSED;
+    }
+
+    /** Repeats work that a failed read has interrupted, unless the stream has to start again anyway. */
+    public void retryLater(Runnable work) {
+        services.lane().timers().after(READ_RETRY_NANOS, () -> {
+            if (!isClosed() && !store.hasFailed()) {
+                work.run();
+            }
+        });
     }
 
     /** Counts and logs what the stream has refused; {@code what} follows its name. */

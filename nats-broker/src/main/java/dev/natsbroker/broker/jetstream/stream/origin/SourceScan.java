@@ -61,6 +61,12 @@ final class SourceScan {
     }
 
     private void turn(long from) {
+        if (!store.attempt(() -> readBackFrom(from))) {
+            context.retryLater(() -> turn(from));
+        }
+    }
+
+    private void readBackFrom(long from) {
         long sequence = from;
         for (int i = 0; i < TURN && !wanted.isEmpty() && !cancelled; i++) {
             sequence = sequence <= 0 ? 0 : store.lastMatching(filter, sequence);

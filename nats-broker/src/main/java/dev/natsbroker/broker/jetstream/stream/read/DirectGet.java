@@ -30,6 +30,7 @@ public final class DirectGet {
     static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
 
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
+    private static final byte[] DAMAGED = DirectReply.statusOf("500 Message Is Damaged");
     private static final byte[] EMPTY = DirectReply.statusOf("408 Empty Request");
     private static final byte[] MALFORMED = DirectReply.statusOf("408 Malformed Request");
     private static final byte[] BAD = DirectReply.statusOf("408 Bad Request");
@@ -93,7 +94,7 @@ public final class DirectGet {
         try {
             send(read(store, request, stored), request.isWithoutHeaders(), message);
         } catch (MissingMessageException e) {
-            status(NO_RESPONDERS, message);
+            status(statusOf(e), message);
         }
     }
 
@@ -137,22 +138,23 @@ public final class DirectGet {
         try {
             send(readLastOf(message.buffer(), start, length), withoutHeaders, message);
         } catch (MissingMessageException e) {
-            status(NO_RESPONDERS, message);
+            status(statusOf(e), message);
         }
     }
 
-    /** A message that turns out to be damaged is removed, and its predecessor becomes the last. */
+    static byte[] statusOf(MissingMessageException failure) {
+        return failure.isDamaged() ? DAMAGED : NO_RESPONDERS;
+    }
+
     private boolean readLastOf(byte[] subject, int offset, int length) {
-        long tried = 0;
-        long sequence = lastOf(subject, offset, length);
-        while (sequence != tried) {
-            if (store.read(sequence, stored)) {
-                return true;
-            }
-            tried = sequence;
-            sequence = lastOf(subject, offset, length);
+        boolean outer = store.repeatableReads(true);
+        try {
+            return Subjects.isLiteral(subject, offset, length)
+                    ? store.readLast(subject, offset, length, stored)
+                    : readLast(store, SubjectFilter.of(Arrays.copyOfRange(subject, offset, offset + length)), stored);
+        } finally {
+            store.repeatableReads(outer);
         }
-        return false;
     }
 
     private static int wantedSubject(Message message) {
@@ -166,41 +168,47 @@ public final class DirectGet {
         return at;
     }
 
-    private long lastOf(byte[] subject, int offset, int length) {
-        if (Subjects.isLiteral(subject, offset, length)) {
-            return store.lastOf(subject, offset, length);
-        }
-        byte[] filter = Arrays.copyOfRange(subject, offset, offset + length);
-        return store.lastMatching(SubjectFilter.of(filter), store.lastSequence());
-    }
-
     /**
-     * Reads the single requested message; returns whether there is one. If it turns out to be damaged it is removed, and the request may then
-     * select another.
+     * Reads the single requested message; returns whether there is one.
+     *
+     * @throws MissingMessageException if the store cannot tell, or the message is the damaged last one of its subject
      */
     public static boolean read(ReadableStore store, MessageGetRequest request, StoredMessage into) {
-        long tried = 0;
-        long sequence = find(store, request);
-        while (sequence != 0 && sequence != tried) {
-            if (store.read(sequence, into)) {
-                return true;
+        boolean outer = store.repeatableReads(true);
+        try {
+            long start = startOf(store, request);
+            if (!request.nextBySubject().isEmpty()) {
+                return readNext(store, SubjectFilter.of(request.nextBySubject()), Math.max(1, start), into);
             }
-            tried = sequence;
-            sequence = find(store, request);
+            return start == 0
+                    ? readLast(store, SubjectFilter.of(request.lastBySubject()), into)
+                    : readAt(store, start, into);
+        } finally {
+            store.repeatableReads(outer);
         }
-        return false;
     }
 
-    /** The sequence of the single requested message, or 0. */
-    private static long find(ReadableStore store, MessageGetRequest request) {
-        long sequence = startOf(store, request);
-        if (!request.nextBySubject().isEmpty()) {
-            return store.nextMatching(SubjectFilter.of(request.nextBySubject()), Math.max(1, sequence));
+    /** Passes damaged messages, as a consumer does. */
+    private static boolean readNext(ReadableStore store, SubjectFilter filter, long from, StoredMessage into) {
+        long sequence = store.nextMatching(filter, from);
+        while (sequence != 0 && !store.read(sequence, into)) {
+            sequence = store.nextMatching(filter, sequence + 1);
         }
-        if (sequence != 0) {
-            return sequence;
+        return sequence != 0;
+    }
+
+    private static boolean readLast(ReadableStore store, SubjectFilter filter, StoredMessage into) {
+        long end = store.lastSequence();
+        long sequence = Math.max(store.lastMatching(filter, end), store.lostLastMatching(filter, end));
+        return sequence != 0 && readAt(store, sequence, into);
+    }
+
+    private static boolean readAt(ReadableStore store, long sequence, StoredMessage into) {
+        boolean isRead = store.read(sequence, into);
+        if (!isRead && (store.has(sequence) || store.lostLastMatching(SubjectFilter.ALL, sequence) == sequence)) {
+            throw MissingMessageException.damaged(sequence);
         }
-        return store.lastMatching(SubjectFilter.of(request.lastBySubject()), store.lastSequence());
+        return isRead;
     }
 
     /** The sequence at which a request starts, 0 if it has none. */
@@ -263,9 +271,9 @@ public final class DirectGet {
         return copy;
     }
 
-    /** Handles a result that did not become durable here. If another replica may have it, the client has to retry. */
+    /** Handles a result that did not become durable here. Another replica or the recovery may have it, so the client has to retry. */
     private void notDurable(byte[] reply) {
-        replies.status(context.host().isReplicated() ? NO_RESPONDERS : NOT_FOUND, reply, 0, reply.length);
+        replies.status(NO_RESPONDERS, reply, 0, reply.length);
     }
 
     private void notFound(byte[] reply) {

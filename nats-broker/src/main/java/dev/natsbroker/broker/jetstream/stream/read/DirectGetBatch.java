@@ -43,9 +43,10 @@ final class DirectGetBatch {
             return;
         }
         try {
-            Answer answer = request.multiLast().isEmpty()
-                    ? new RangeAnswer(context, commits, replies, request, end, reply)
-                    : new LastMessagesAnswer(context, commits, replies, request, end, reply);
+            Answer answer = context.store()
+                    .query(() -> request.multiLast().isEmpty()
+                            ? new RangeAnswer(context, commits, replies, request, end, reply)
+                            : new LastMessagesAnswer(context, commits, replies, request, end, reply));
             answers.add(new Pending(answer, reply));
         } catch (MissingMessageException e) {
             reject(reply);
@@ -76,9 +77,9 @@ final class DirectGetBatch {
     /** Returns whether the response is complete. */
     private boolean step(Pending pending) {
         try {
-            return pending.answer.step();
+            return context.store().query(pending.answer::step);
         } catch (MissingMessageException e) {
-            reject(pending.reply);
+            replies.status(DirectGet.statusOf(e), pending.reply, 0, pending.reply.length);
             return true;
         }
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -119,6 +120,10 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
             if (sequence > 0) {
                 add(sequence);
             }
+        }
+        long lost = isSorted ? 0 : store.lostLastMatching(filter, bound);
+        if (lost > 0 && lost >= request.sequence()) {
+            throw MissingMessageException.damaged(lost);
         }
         if (isTooMany || count == 0 && last == 0) {
             replies.status(isTooMany ? TOO_MANY : NO_RESULTS, reply, 0, reply.length);

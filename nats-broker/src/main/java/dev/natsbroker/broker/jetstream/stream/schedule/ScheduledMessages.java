@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.schedule;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.MissCause;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -157,8 +158,15 @@ public final class ScheduledMessages {
     private void scan(long from) {
         long sequence = closed ? 0 : store.nextMatching(SubjectFilter.ALL, from);
         for (int i = 0; sequence > 0 && i < TURN; i++) {
-            if (store.read(sequence, message)) {
-                scanMessage();
+            long current = sequence;
+            try {
+                if (store.query(() -> store.read(current, message))) {
+                    scanMessage();
+                }
+            } catch (MissingMessageException e) {
+                scanning = true;
+                context.retryLater(() -> scan(current));
+                return;
             }
             sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1);
         }
@@ -259,7 +267,7 @@ public final class ScheduledMessages {
         }
         for (ScheduleTable.Entry entry : due()) {
             if (entry.equals(table.get(entry.subject()))) {
-                fire(entry);
+                store.attempt(() -> fire(entry)); // after a failed read it stays due
             }
         }
         arm();

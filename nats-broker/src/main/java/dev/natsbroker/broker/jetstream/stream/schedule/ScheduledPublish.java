@@ -87,7 +87,7 @@ final class ScheduledPublish {
     /** The last message of the source subject, or the schedule itself. */
     private StoredMessage content(ReadableStore store) {
         byte[] subject = headers.copy(PublishHeader.SCHEDULE_SOURCE);
-        return subject.length > 0 && store.read(store.lastOf(subject, 0, subject.length), source) ? source : schedule;
+        return subject.length > 0 && store.readLast(subject, 0, subject.length, source) ? source : schedule;
     }
 
     private byte[] headers(ScheduleTable.Entry entry, StoredMessage content, String following) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.PowerCutError;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -306,18 +307,38 @@ class FileStoreCrashTest {
     }
 
     @Test
-    void shouldReportAReadErrorAndGoOn() {
+    void shouldFailAfterAReadErrorOnlyIfItsCallerCannotRepeatTheRead() {
         FileStoreRig rig = filled(60);
         FileStreamStore store = rig.load();
-        rig.disk.failReads(path -> path.equals(segment(rig, 1)));
+        rig.disk.failReads(segment(rig, 0)::equals);
 
-        int missing = 0;
-        for (long sequence = 1; sequence <= 60; sequence++) {
-            missing += text(store, sequence) == null ? 1 : 0;
+        assertThat(store.attempt(() -> text(store, 1))).isFalse();
+        assertThat(store.hasFailed()).isFalse();
+        assertThatThrownBy(() -> text(store, 1)).isInstanceOf(MissingMessageException.class);
+        assertThat(store.hasFailed()).isTrue();
+
+        rig.disk.failReads(path -> false);
+        assertThat(text(store, 1)).isEqualTo("payload-1");
+        assertThat(store.damage()).isNull();
+    }
+
+    @Test
+    void shouldCompactASegmentWhenItCanBeReadAgain() {
+        FileStoreRig rig = filled(60);
+        FileStreamStore store = rig.load();
+        for (long sequence = 2; sequence < 60; sequence++) {
+            store.remove(sequence, false);
         }
 
-        assertThat(missing).isBetween(1, 50);
-        assertThat(store.damage().reports()).isNotEmpty();
+        rig.disk.failAllReads(true);
+        rig.checkpoint(store);
+        rig.disk.failAllReads(false);
+        rig.checkpoint(store);
+        rig.checkpoint(store);
+
+        assertThat(store.damage()).isNull();
+        assertThat(segment(rig, 0).toString()).endsWith(".1.seg");
+        assertThat(text(store, 1)).isEqualTo("payload-1");
     }
 
     @Test

@@ -33,6 +33,7 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
     public static final byte DELETIONS = 8;
     public static final byte MANIFEST = 9;
     public static final byte PRODUCERS = 10;
+    public static final byte LOST_WITH_SUBJECTS = 11;
     static final byte CONSUMER_PACK = 16;
 
     /** Where the body starts. */

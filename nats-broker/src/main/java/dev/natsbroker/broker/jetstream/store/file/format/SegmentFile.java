@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,6 +88,43 @@ public final class SegmentFile implements DiskFile {
             }
         }
         return ends;
+    }
+
+    /** The file that has the byte at {@code offset}. */
+    public Path pathAt(int offset) {
+        Extent next = offset < extents.end() ? extents.atOrAfter(offset) : null;
+        return next == null || next.offset() > offset ? path : pathOf(next);
+    }
+
+    private Path pathOf(Extent extent) {
+        BlobName name = extent.blob();
+        return name == null ? StreamFiles.inlineOf(path) : name.in(Objects.requireNonNull(path.getParent()));
+    }
+
+    /** For the operator: the files of a damaged range, each with an offset. If some are missing or too short, the others are not blamed. */
+    public String placeOf(int offset, int length) throws IOException {
+        Map<Path, String> present = new LinkedHashMap<>();
+        Map<Path, String> lacking = new LinkedHashMap<>();
+        int at = offset;
+        while (at - offset < length && at < extents.end()) {
+            Extent next = extents.atOrAfter(at);
+            boolean isInside = next.offset() <= at;
+            Path file = pathAt(at);
+            DiskFile source = isInside ? sourceOf(next) : own;
+            String place = (isInside ? next.sourceOffset() + at - next.offset() : at) + " of " + file;
+            if (source == null || source.size() < (isInside ? next.sourceEnd() : next.offset())) {
+                lacking.putIfAbsent(
+                        file, place + (source == null ? " (the file is missing)" : " (the file is too short)"));
+            } else {
+                present.putIfAbsent(file, place);
+            }
+            at = isInside ? next.end() : next.offset();
+        }
+        if (at == offset) {
+            Path list = StreamFiles.extentsOf(path);
+            return disk.exists(list) ? extents.all().size() * Extent.BYTES + " of " + list : offset + " of " + path;
+        }
+        return String.join(" and at ", (lacking.isEmpty() ? present : lacking).values());
     }
 
     /** Whether its files are long enough for its first {@code length} bytes. */

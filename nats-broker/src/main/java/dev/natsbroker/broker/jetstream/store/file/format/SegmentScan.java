@@ -6,6 +6,9 @@ import dev.natsbroker.broker.jetstream.blob.BlobHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Reads all records of a segment file, whatever state it is in. Damage to one record loses only that record: {@link RecordSearch} finds the
@@ -77,6 +80,24 @@ public final class SegmentScan {
 
     public int length() {
         return length;
+    }
+
+    /** The subjects that the records in a damaged range claim, by their sequences, as far as the headers still make sense. */
+    public Map<Long, byte[]> claimedSubjects(int offset, int damagedBytes) {
+        Map<Long, byte[]> claimed = new TreeMap<>();
+        for (int at = offset;
+                at - offset < damagedBytes && length - at >= RecordCodec.HEADER;
+                at += RecordCodec.length(bytes, at)) {
+            int subjectAt = at + RecordCodec.HEADER;
+            int subjectEnd = subjectAt + RecordCodec.subjectLength(bytes, at);
+            if (subjectEnd > subjectAt && subjectEnd <= length) {
+                claimed.put(RecordCodec.sequence(bytes, at), Arrays.copyOfRange(bytes, subjectAt, subjectEnd));
+            }
+            if (!RecordCodec.isPlausible(bytes, at, length)) {
+                break;
+            }
+        }
+        return claimed;
     }
 
     /**

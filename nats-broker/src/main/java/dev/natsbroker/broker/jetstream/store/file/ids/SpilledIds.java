@@ -84,7 +84,7 @@ final class SpilledIds {
         return isEmpty() ? 0 : lastSequences.getLast();
     }
 
-    /** Whether there is an entry. Loads the oldest part, and skips those that cannot be read. */
+    /** Whether there is an entry. Loads the oldest part, and skips those that are damaged. */
     boolean hasFirst() {
         while (headPart == null && !isEmpty()) {
             headPart = read(firstPart());
@@ -134,6 +134,7 @@ final class SpilledIds {
         try {
             return files.read(files.pathOf(part));
         } catch (IOException e) {
+            context.requireDamage(files.pathOf(part), e);
             reportLoss(e);
             return null;
         }
@@ -199,6 +200,7 @@ final class SpilledIds {
         try {
             return map.get(id, offset, length, value) ? value.get(0) : 0;
         } catch (IOException e) {
+            context.requireDamage(context.files().idRuns(), e);
             rebuild(e);
         }
         try {
@@ -219,10 +221,13 @@ final class SpilledIds {
     }
 
     private void failOn(Runnable work) {
+        boolean outer = context.readErrors().repeatable(false);
         try {
             work.run();
         } catch (UncheckedIOException e) {
             throw context.health().failWith(Objects.requireNonNull(e.getCause()));
+        } finally {
+            context.readErrors().repeatable(outer);
         }
     }
 

@@ -1,15 +1,16 @@
 package dev.natsbroker.broker.jetstream.store.file.metadata;
 
-import dev.natsbroker.broker.disk.DescriptorReserve;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerPack;
+import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -69,10 +70,7 @@ record ConsumerLoader(StoreContext context, Receiver receiver) {
                 receiver.loaded(ConsumerFile.read(context.disk(), path, context.asset()), false, isCopy);
             }
             return null;
-        } catch (IOException | IllegalArgumentException | UnreadableStoreException e) {
-            if (DescriptorReserve.isExhausted(e)) {
-                throw e;
-            }
+        } catch (DamagedFileException | NoSuchFileException | IllegalArgumentException | UnreadableStoreException e) {
             return String.valueOf(e.getMessage());
         }
     }

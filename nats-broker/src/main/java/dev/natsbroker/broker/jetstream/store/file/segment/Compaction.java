@@ -83,7 +83,10 @@ final class Compaction {
     }
 
     private void rewrite(Disk disk) throws IOException {
-        SegmentScan scan = SegmentScan.read(disk, context.files().segment(segment.first, generation - 1), written);
+        SegmentScan scan = read(disk);
+        if (scan == null) {
+            return;
+        }
         Writer writer = new Writer(new byte[scan.length() + SegmentHeader.SIZE]);
         scan.forEach(writer, true);
         if (writer.sawDamage || scan.length() < written) {
@@ -96,6 +99,20 @@ final class Compaction {
             byte[] file = java.util.Arrays.copyOf(writer.output, writer.length);
             writeFiles(disk, file, IndexFile.encode(context.asset(), contents));
             result = contents;
+        }
+    }
+
+    /** Null if the disk fails the read: another checkpoint tries again. */
+    private @Nullable SegmentScan read(Disk disk) throws IOException {
+        Path path = context.files().segment(segment.first, generation - 1);
+        try {
+            return SegmentScan.read(disk, path, written);
+        } catch (IOException e) {
+            if (context.isDamage(e)) {
+                throw e;
+            }
+            context.readErrors().note(path, e);
+            return null;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
@@ -111,7 +112,7 @@ public final class LoggedChanges {
     public boolean remove(long sequence, boolean erase) {
         Segment segment = segments.live(sequence);
         if (segment == null) {
-            return false;
+            return context.damage().isLost(sequence) && removeLost(sequence, erase);
         }
         context.health().ensureAlive();
         removal.prepare(segment, sequence);
@@ -122,6 +123,22 @@ public final class LoggedChanges {
         } catch (RuntimeException | Error e) {
             context.health().fail(e);
             throw e;
+        }
+        return true;
+    }
+
+    private boolean removeLost(long sequence, boolean erase) {
+        if (context.damage()
+                .subjects()
+                .between(SubjectFilter.ALL, sequence, sequence)
+                .isEmpty()) {
+            return false;
+        }
+        context.health().ensureAlive();
+        context.entries().remove(sequence, erase);
+        removal.removeLost(SubjectFilter.ALL, sequence, sequence);
+        if (erase) {
+            removal.eraseRemoved(sequence, sequence);
         }
         return true;
     }

@@ -117,6 +117,9 @@ public record LoggedPurges(
         }
 
         private boolean isAnythingThere() {
+            if (!context.damage().subjects().between(filter, 1, below - 1).isEmpty()) {
+                return true;
+            }
             if (totals.messages() == 0 || below <= totals.first()) {
                 return false;
             }

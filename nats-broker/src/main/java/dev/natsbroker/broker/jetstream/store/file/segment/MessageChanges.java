@@ -45,6 +45,9 @@ public record MessageChanges(
         totals.appended(sequence, segment.lastTime, size);
         context.progress().markDirty();
         subjects.append(record, at + RecordCodec.HEADER, RecordCodec.subjectLength(record, at), sequence);
+        context.damage()
+                .subjects()
+                .forgetUpTo(record, at + RecordCodec.HEADER, RecordCodec.subjectLength(record, at), sequence);
     }
 
     private Segment newest() {
@@ -79,6 +82,7 @@ public record MessageChanges(
 
     /** Starts removing the matching messages below a sequence. */
     public MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
+        removal.removeLost(filter, 1, below - 1);
         return new MessagePurge(context, segments, totals, search, removal, filter, filterBytes, below);
     }
 
@@ -119,6 +123,7 @@ public record MessageChanges(
                     removal.remove(segment, Bytes.getLong(bytes, offset), bytes[offset + 8] != 0);
                     context.progress().markDirty();
                 } else {
+                    removal.removeLost(SubjectFilter.ALL, Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
                     context.damage().notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
                     if (bytes[offset + 8] != 0) {
                         replayErasure(bytes, offset, length);
@@ -145,6 +150,9 @@ public record MessageChanges(
 
     /** Removes the live messages of a range, {@code to} inclusive. */
     public void removeAll(long from, long to) {
+        if (context.damage().sequences().count() > 0) {
+            removal.removeLost(SubjectFilter.ALL, from, to);
+        }
         for (long sequence = segments.nextLive(from);
                 sequence != 0 && sequence <= to;
                 sequence = segments.nextLive(sequence + 1)) {

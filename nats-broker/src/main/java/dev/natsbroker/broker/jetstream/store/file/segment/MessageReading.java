@@ -41,8 +41,22 @@ public final class MessageReading {
         this.removal = removal;
     }
 
-    /** The time of the oldest message, 0 if there is none. */
+    /** The time of the oldest message, 0 if there is none. It is only shown, so a failed read need not cost a client the stream's info. */
     public long firstTimeNanos() {
+        boolean outer = context.readErrors().repeatable(true);
+        try {
+            return readFirstTime();
+        } catch (MissingMessageException e) {
+            if (context.hasReplicas()) {
+                throw e;
+            }
+            return 0;
+        } finally {
+            context.readErrors().repeatable(outer);
+        }
+    }
+
+    private long readFirstTime() {
         while (firstTimeOf != totals.first() && totals.messages() > 0) {
             long first = totals.first();
             if (read(first, probe)) {
@@ -56,9 +70,9 @@ public final class MessageReading {
     }
 
     /**
-     * Reads a message into a view; false if it does not exist or is unreadable.
+     * Reads a message into a view; false if it does not exist or is damaged.
      *
-     * @throws MissingMessageException if other replicas may have it
+     * @throws MissingMessageException if the disk fails the read, or other replicas may have it
      */
     public boolean read(long sequence, StoredMessage into) {
         if (tryRead(sequence, into)) {
@@ -83,7 +97,7 @@ public final class MessageReading {
         return true;
     }
 
-    /** The record of a message, or null if it cannot be read. */
+    /** The record of a message, or null if it is damaged. */
     public byte @Nullable [] copyOfRecord(long sequence) {
         if (!tryRead(sequence, probe)) {
             return null;
@@ -125,11 +139,10 @@ public final class MessageReading {
             }
             reason = "damaged";
         } catch (IOException e) {
-            context.health().failIfOutOfDescriptors(e);
+            context.requireDamage(segments.pathAt(segment, offset), e);
             reason = "unreadable: " + e;
         }
-        String finding = "Message " + sequence + " at " + offset + " of " + segments.path(segment) + " is " + reason;
-        removal.lose(segment, sequence, finding);
+        removal.lose(segment, sequence, reason);
         return false;
     }
 

@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
+import dev.natsbroker.broker.jetstream.store.file.state.LostSubjects;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.util.Objects;
@@ -70,13 +72,20 @@ public final class MessageRemoval {
         }
     }
 
-    /** Handles a message that turned out to be unreadable: it is dropped without persisting a deletion. A replica keeps its entry, for the repair. */
+    /** Handles a message that turned out to be damaged: it is dropped without persisting a deletion. A replica keeps its entry, for the repair. */
     void lose(Segment segment, long sequence, String reason) {
+        SegmentIndex index = segments.indexForChange(segment);
+        int entry = (int) (sequence - segment.first);
+        locator.take(index, entry);
+        int next = entry + 1 < index.entries ? index.offsets[entry + 1] : SegmentIndex.NONE;
+        int length = Math.min(locator.size, (next == SegmentIndex.NONE ? segment.written : next) - locator.offset);
         segment.damaged = true;
         context.progress().markDirty();
         context.damage().lost(sequence, sequence);
-        context.damage().bytes(segments.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
-        context.damage().report(reason);
+        context.damage().bytes(locator.size);
+        context.damage()
+                .report("Message " + sequence + " at " + segments.placeOf(segment, locator.offset, length) + " is "
+                        + reason);
         if (context.hasReplicas()) {
             context.log().assetDamaged(context.asset(), context.progress().isInGroup());
         } else {
@@ -84,10 +93,35 @@ public final class MessageRemoval {
         }
     }
 
-    /** Removes a live message without recording it as deleted. */
+    /** Removes a damaged message without recording it as deleted, and remembers its subject if it was the last one there. */
     void forget(Segment segment, long sequence) {
-        locator.locateForChange(segment, sequence);
-        leave(segment, sequence);
+        boolean outer = context.readErrors().repeatable(false);
+        try {
+            locator.locateForChange(segment, sequence);
+            if (subjects.find(locator.subject, locator.subjectOffset, locator.subjectLength)
+                            .last()
+                    == sequence) {
+                context.damage()
+                        .subjects()
+                        .add(locator.subject, locator.subjectOffset, locator.subjectLength, sequence);
+            }
+            leave(segment, sequence);
+        } finally {
+            context.readErrors().repeatable(outer);
+        }
+    }
+
+    /** Deletes the lost last messages of the matching subjects in a range, {@code to} inclusive, so that no start finds them again. */
+    void removeLost(SubjectFilter filter, long from, long to) {
+        if (context.damage().subjects().isEmpty()) {
+            return;
+        }
+        for (LostSubjects.Entry lost : context.damage().subjects().between(filter, from, to)) {
+            context.damage().subjects().forget(lost);
+            context.damage().notLost(lost.sequence(), lost.sequence());
+            writer.deleted(lost.sequence(), lost.sequence());
+            context.progress().markDirty();
+        }
     }
 
     /** Removes a live message of any segment without recording it as deleted. */

@@ -305,8 +305,7 @@ public final class SegmentCapture {
         segment.damaged |= compaction.isDamaged;
         for (long sequence : compaction.damaged) {
             if (segment.isLive(sequence) && segments.all().contains(segment)) {
-                String path = String.valueOf(segments.path(segment));
-                removal.lose(segment, sequence, "Message " + sequence + " of " + path + " is damaged");
+                removal.lose(segment, sequence, "damaged");
             }
         }
         SegmentContents contents = compaction.result;

@@ -5,13 +5,19 @@ import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentE
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentFile;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.state.LostSubjects;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +29,9 @@ final class SegmentLosses {
     private final FileMessages messages;
     private final RecordCodec codec = new RecordCodec();
     private List<ContentsCollector.Damage> damages = List.of();
+    /** The subjects in the damaged records themselves, for want of an index file. */
+    private final Map<Long, byte[]> claimed = new HashMap<>();
+
     /** The former contents, if an index file has them; otherwise any sequence may have been a message. */
     private @Nullable SegmentContents before;
 
@@ -37,8 +46,10 @@ final class SegmentLosses {
     }
 
     /** Sets the damaged ranges that a scan of the segment has found. */
-    void found(List<ContentsCollector.Damage> places) {
+    void found(List<ContentsCollector.Damage> places, SegmentScan scan) {
         damages = places;
+        claimed.clear();
+        places.forEach(place -> claimed.putAll(scan.claimedSubjects(place.offset(), place.bytes())));
     }
 
     /** Whether the scan has found any damage. */
@@ -63,7 +74,8 @@ final class SegmentLosses {
                         trustsClaim ? place.claimed() : place.from(),
                         trustsClaim ? place.claimed() : place.to(),
                         place.bytes(),
-                        "Damaged: " + place.bytes() + " bytes at " + place.offset() + " of " + path);
+                        "Damaged: " + place.bytes() + " bytes at "
+                                + messages.segments().placeOf(segment, place.offset(), place.bytes()));
             }
         }
         damages = List.of();
@@ -101,6 +113,9 @@ final class SegmentLosses {
         for (long sequence = Math.max(from, segment.first); sequence <= to; sequence++) {
             if (!isDeleted(segment, sequence) && wasThere(segment, sequence)) {
                 long added = context.damage().lost(sequence, sequence);
+                if (added > 0) {
+                    noteSubject(segment, sequence);
+                }
                 lost += added;
                 known += 1 - added;
             }
@@ -111,6 +126,31 @@ final class SegmentLosses {
             String fate = context.missing().isEmpty() ? "; messages lost: " : "; messages missing: ";
             context.damage()
                     .report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
+        }
+    }
+
+    private void noteSubject(Segment segment, long sequence) {
+        SegmentContents contents = before;
+        byte[] subject = claimed.get(sequence);
+        if (contents != null) {
+            int local = contents.locals()[(int) (sequence - segment.first)];
+            int start = contents.starts()[local];
+            context.damage().subjects().add(contents.subjects(), start, contents.starts()[local + 1] - start, sequence);
+        } else if (subject != null) {
+            context.damage().subjects().add(subject, 0, subject.length, sequence);
+        }
+    }
+
+    /** Forgets the subjects that have an intact message after their damaged one. Called when all segments are loaded. */
+    void forgetReplaced() {
+        LostSubjects lost = context.damage().subjects();
+        for (LostSubjects.Entry each : lost.all()) {
+            if (messages.subjects()
+                            .find(each.subject(), 0, each.subject().length)
+                            .last()
+                    >= each.sequence()) {
+                lost.forget(each);
+            }
         }
     }
 
@@ -149,6 +189,8 @@ final class SegmentLosses {
                     }
                 }
             });
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
         }
     }
 
@@ -163,7 +205,7 @@ final class SegmentLosses {
             byte[] record = new byte[length];
             return file.read(ByteBuffer.wrap(record), offset) == length && codec.isIntact(record, 0, length);
         } catch (IOException e) {
-            return false; // still unreadable
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -206,6 +206,9 @@ public record SegmentPatches(StoreContext context, FileMessages messages) {
 
                 segment.restore((int) (sequence - first), size);
                 messages.totals().restored(1, size);
+                context.damage()
+                        .subjects()
+                        .forgetUpTo(record, RecordCodec.HEADER, RecordCodec.subjectLength(record, 0), sequence);
                 messages.subjects().insert(record, RecordCodec.HEADER, RecordCodec.subjectLength(record, 0), sequence);
             } else if (!segment.isLive(sequence)) {
                 messages.writer().deleted(sequence, sequence);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
+import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -149,7 +150,7 @@ public final class SegmentReader {
         window.segment = null;
         int read = segments.file(segment).read(ByteBuffer.wrap(window.buffer, 0, wanted), offset);
         if (read < RecordCodec.HEADER) {
-            throw new IOException("Only " + read + " bytes at " + offset + " of " + segments.path(segment)
+            throw new DamagedFileException("Only " + read + " bytes at " + offset + " of " + segments.path(segment)
                     + ", which should be " + segment.written + " bytes long");
         }
         window.segment = segment;

@@ -141,6 +141,21 @@ public final class Segments {
         return context.files().segment(segment.first, segment.generation);
     }
 
+    /** The file that has the byte at {@code offset} of a segment, as far as is known without a read. */
+    Path pathAt(Segment segment, int offset) {
+        return segment.file == null ? path(segment) : segment.file.pathAt(offset);
+    }
+
+    /** See {@link SegmentFile#placeOf}. */
+    String placeOf(Segment segment, int offset, int length) {
+
+        try (SegmentFile file = SegmentFile.openExisting(context.disk(), path(segment))) {
+            return file.placeOf(offset, length);
+        } catch (IOException e) {
+            return offset + " of " + path(segment);
+        }
+    }
+
     /** The files of a segment's present generation, but for the blob files, which others may share. */
     List<Path> filesOf(Segment segment) {
         List<Path> files =
@@ -236,6 +251,7 @@ public final class Segments {
                 }
             } catch (DamagedFileException | java.nio.file.NoSuchFileException e) {
                 // derived data, which can be rebuilt from the segment
+                context.requireDamage(path(segment), e);
                 segment.indexed = false;
             }
         }
@@ -337,7 +353,7 @@ public final class Segments {
         list.forEach(segment -> segment.index = null);
     }
 
-    /** The segment's index; null if it cannot be read, which is reported as damage. */
+    /** The segment's index; null if its files are gone, which is reported as damage. */
     @Nullable
     SegmentIndex indexOf(Segment segment) {
         SegmentIndex index = segment.index;
@@ -347,7 +363,8 @@ public final class Segments {
         try {
             return index(segment);
         } catch (IOException e) {
-            context.health().failIfOutOfDescriptors(e);
+            context.requireDamage(
+                    segment.indexed ? context.files().index(segment.first, segment.generation) : path(segment), e);
             segment.damaged = true;
             context.damage().report("Cannot read " + path(segment) + ": " + e);
             if (context.hasReplicas()) { // reopening the store determines which messages are missing

@@ -84,6 +84,7 @@ public final class StoreRecovery {
         leftovers.removeUnlinked(messages.segments(), messages.links(), isAnyShort && !context.hasReplicas());
         finish();
         messages.subjects().endLoading();
+        losses.forgetReplaced();
         if (found.messages().contains(context.files().postponedErasure())) {
             messages.removal().eraseRemoved(1, messages.totals().last());
         }
@@ -304,7 +305,7 @@ public final class StoreRecovery {
         if (collector.streamLast() > messages.totals().last()) {
             messages.totals().advanceTo(collector.streamLast(), collector.streamLastTime());
         }
-        losses.found(collector.damage(entry.last()));
+        losses.found(collector.damage(entry.last()), scan);
         return collector.contents(segment.generation, segment.length);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   body of a {@link FileFrame}:
- *   bytes u64 | lost sequences, as in a record of deletes
+ *   {@link LostSubjects}, only in the kind that has them | bytes u64 | lost sequences, as in a record of deletes
  * </pre>
  */
 public final class DamageLog {
@@ -35,6 +35,7 @@ public final class DamageLog {
     private final SequenceSet sequences = new SequenceSet();
     private final List<String> reports = new ArrayList<>();
     private final List<String> mended = new ArrayList<>();
+    private final LostSubjects subjects;
     private long bytes;
     private int told;
     private boolean dirty;
@@ -43,8 +44,10 @@ public final class DamageLog {
      * Creates an empty damage log.
      *
      * @param missing null unless the store has replicas
+     * @param keepsSubjects whether a subject whose last message is lost is refused
      */
-    DamageLog(@Nullable MissingData missing) {
+    DamageLog(@Nullable MissingData missing, boolean keepsSubjects) {
+        this.subjects = new LostSubjects(keepsSubjects, this::giveBack);
         this.missing = missing;
     }
 
@@ -111,6 +114,16 @@ public final class DamageLog {
         }
     }
 
+    /** On a replica they include those of messages that are only missing so far. */
+    public LostSubjects subjects() {
+        return subjects;
+    }
+
+    /** Whether a message is given up. */
+    public boolean isLost(long sequence) {
+        return sequence > 0 && sequences.count() > 0 && sequences.contains(sequence);
+    }
+
     public SequenceSet sequences() {
         return sequences;
     }
@@ -142,11 +155,20 @@ public final class DamageLog {
     public byte[] capture(long asset) {
         SequenceRanges ranges = new SequenceRanges();
         sequences.forEach(0, Long.MAX_VALUE, ranges::add);
-        byte[] body = new byte[Long.BYTES + ranges.encodedMax()];
-        Bytes.putLong(body, 0, bytes);
-        int end = ranges.encode(body, Long.BYTES);
+        subjects.all().stream()
+                .filter(each -> !isLostOrMissing(each.sequence()))
+                .forEach(subjects::forget);
+        byte[] names = subjects.isEmpty() ? new byte[0] : subjects.encode();
+        byte[] body = Arrays.copyOf(names, names.length + Long.BYTES + ranges.encodedMax());
+        Bytes.putLong(body, names.length, bytes);
+        int end = ranges.encode(body, names.length + Long.BYTES);
         dirty = false;
-        return FileFrame.of(FileFrame.LOST, asset, Arrays.copyOf(body, end));
+        return FileFrame.of(
+                subjects.isEmpty() ? FileFrame.LOST : FileFrame.LOST_WITH_SUBJECTS, asset, Arrays.copyOf(body, end));
+    }
+
+    private boolean isLostOrMissing(long sequence) {
+        return isLost(sequence) || (missing != null && missing.lacks(RepairPart.MESSAGES, sequence));
     }
 
     public void giveBack() {
@@ -156,11 +178,15 @@ public final class DamageLog {
     /** Loads the losses that earlier runs have found. */
     public void load(Disk disk, Path path) throws IOException {
         try {
-            FileFrame frame = FileFrame.read(disk, path, FileFrame.LOST);
+            FileFrame frame = readEitherKind(disk, path);
             ByteBuffer body = frame.body();
+            if (frame.kind() == FileFrame.LOST_WITH_SUBJECTS) {
+                subjects.load(body);
+                dirty = false;
+            }
             SequenceRanges ranges = new SequenceRanges();
             if (body.remaining() < Long.BYTES
-                    || !ranges.addEncoded(frame.bytes(), FileFrame.BODY + Long.BYTES, frame.end())) {
+                    || !ranges.addEncoded(frame.bytes(), FileFrame.BODY + body.position() + Long.BYTES, frame.end())) {
                 throw new DamagedFileException(path + " contradicts itself");
             }
             bytes = body.getLong();
@@ -168,6 +194,14 @@ public final class DamageLog {
         } catch (DamagedFileException e) {
             dirty = true;
             mended("The list of lost messages is reset: " + e.getMessage());
+        }
+    }
+
+    private static FileFrame readEitherKind(Disk disk, Path path) throws IOException {
+        try {
+            return FileFrame.read(disk, path, FileFrame.LOST);
+        } catch (DamagedFileException e) {
+            return FileFrame.read(disk, path, FileFrame.LOST_WITH_SUBJECTS);
         }
     }
 }

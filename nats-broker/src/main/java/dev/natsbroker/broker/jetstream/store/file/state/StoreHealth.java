@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file.state;
 
-import dev.natsbroker.broker.disk.DescriptorReserve;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,13 +33,6 @@ public final class StoreHealth {
     public StoreFailedException failWith(Throwable cause) {
         fail(cause);
         return rejection(Objects.requireNonNull(failure));
-    }
-
-    /** Fails the store, and throws, if a read has failed for lack of descriptors: the data is intact, and must not be given up as damaged. */
-    public void failIfOutOfDescriptors(IOException cause) {
-        if (DescriptorReserve.isExhausted(cause)) {
-            throw failWith(cause);
-        }
     }
 
     /** Throws if the store has failed. */

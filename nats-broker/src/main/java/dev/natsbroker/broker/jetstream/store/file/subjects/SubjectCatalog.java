@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.subjects;
 
 import dev.natsbroker.broker.disk.SideBySide;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.store.SubjectTable;
@@ -47,6 +48,9 @@ public final class SubjectCatalog {
     /** Whether the subjects have exceeded the budget while they were loaded. */
     private boolean needsRebuild;
 
+    /** Whether a change was interrupted. The store has failed then, but still serves reads, which must not take a subject for absent. */
+    private boolean isIncomplete;
+
     public SubjectCatalog(StoreContext context, LiveMessages messages, DiskIndexes indexes) {
         this.context = context;
         this.messages = messages;
@@ -70,10 +74,11 @@ public final class SubjectCatalog {
 
     /** The entry of a literal subject, an empty one if it has no messages; valid until the next call. */
     public SubjectEntry find(byte[] subject, int offset, int length) {
+        requireComplete();
         try {
             entries.find(subject, offset, length, entry);
         } catch (IOException e) {
-            repair(e);
+            repairIfDamaged(e);
             failOn(() -> entries.find(subject, offset, length, entry));
         }
         return entry;
@@ -88,10 +93,11 @@ public final class SubjectCatalog {
             }
             return true;
         }
+        requireComplete();
         try {
             return entries.visitFew(filter, visitor);
         } catch (IOException e) {
-            repair(e);
+            repairIfDamaged(e);
             return false;
         }
     }
@@ -119,6 +125,7 @@ public final class SubjectCatalog {
     }
 
     public SubjectListing list(SubjectFilter filter) {
+        requireComplete();
         if (isOneSubject(filter)) {
             byte[] subject = filter.filters().get(0);
             return (work, totals) -> {
@@ -153,11 +160,12 @@ public final class SubjectCatalog {
         PrefixScan scan = new PrefixScan(spilled.map, filter);
         SubjectEntry listed = new SubjectEntry();
         return (work, totals) -> {
+            requireComplete();
             try {
                 return scan.next(
                         work, (subject, length, value) -> visit(subject, 0, length, listed.read(value), totals));
             } catch (IOException e) {
-                repair(e);
+                repairIfDamaged(e);
                 return true;
             }
         };
@@ -206,6 +214,9 @@ public final class SubjectCatalog {
             }
             entries.put(subject, offset, length, entry);
             fingerprint -= fingerprintOf(sequence, sequence);
+        } catch (MissingMessageException e) {
+            isIncomplete = true;
+            throw e;
         } catch (IOException e) {
             repair(e);
         }
@@ -255,7 +266,20 @@ public final class SubjectCatalog {
         }
     }
 
+    private void requireComplete() {
+        if (isIncomplete) {
+            throw new MissingMessageException();
+        }
+    }
+
+    /** A query can be repeated, which costs far less than a rebuild. */
+    private void repairIfDamaged(IOException cause) {
+        context.requireDamage(context.files().subjectRuns(), cause);
+        repair(cause);
+    }
+
     private void repair(IOException cause) {
+        isIncomplete = true;
         context.health().ensureAlive();
         context.damage()
                 .mended("The subject index of " + context.files().directory() + " is rebuilt: " + cause.getMessage());
@@ -264,11 +288,18 @@ public final class SubjectCatalog {
 
     /** Derives the catalog from the messages again, on disk. */
     public void rebuild() {
+        isIncomplete = true;
         spilled.clear();
         moveToDisk();
         fingerprint = 0;
         context.progress().markDirty();
-        failOn(() -> messages.forEach(this::add));
+        boolean outer = context.readErrors().repeatable(false);
+        try {
+            failOn(() -> messages.forEach(this::add));
+        } finally {
+            context.readErrors().repeatable(outer);
+        }
+        isIncomplete = false;
         leaveDiskIfEmpty();
     }
 
