@@ -34,6 +34,7 @@ final class ConsumerActions {
         if (stored != null && !stored.equals(text)) {
             throw new AssertionError("Delivered " + message + " instead of " + stored);
         }
+        consumer.delivered(Long.parseLong(tokens[4]), sequence, Long.parseLong(tokens[6]), stream.last());
         consumer.unacknowledged.add(reply);
         stream.safeWith(sequence); // who has got a message may rely on it
     }

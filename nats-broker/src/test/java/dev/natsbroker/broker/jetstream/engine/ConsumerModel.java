@@ -13,6 +13,12 @@ final class ConsumerModel {
     int safe;
     boolean isOld;
 
+    /** The consumer sequence of the last delivery that the client has heard in this life. */
+    private long heard;
+
+    /** The stream sequence of the last first delivery; 0 if the client may have missed a later one. */
+    private long reached;
+
     ConsumerModel(String name) {
         this.name = name;
     }
@@ -36,6 +42,21 @@ final class ConsumerModel {
         }
     }
 
+    /** Fails if a delivery passes a message that the stream has. */
+    void delivered(long deliveries, long sequence, long consumerSequence, StreamSnapshot stream) {
+        reached = consumerSequence == heard + 1 ? reached : 0;
+        heard = consumerSequence;
+        if (deliveries == 1) {
+            for (long passed = reached + 1; reached > 0 && passed < sequence; passed++) {
+                String text = stream.text(passed);
+                if (text != null && text.startsWith(last().config().filterSubject())) {
+                    throw new AssertionError("Consumer " + name + " has passed message " + passed + ": " + text);
+                }
+            }
+            reached = sequence;
+        }
+    }
+
     /** What the recovery has left is where the next life begins. */
     void begin(ConsumerEntry consumer) {
         history.clear();
@@ -44,6 +65,7 @@ final class ConsumerModel {
         isOld = true;
         phase = StreamModel.Phase.THERE;
         unacknowledged.clear();
+        reached = 0;
     }
 
     /** The device was lazy: there may be an older one of that name, or none. */

@@ -43,6 +43,7 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
     void begin(EngineLife life) {
         server = life;
         facts.wasFull = false;
+        facts.hasFailedReads = false;
         facts.wasSetForward = false;
         requests.clear();
         onMessages.fast.forget();
@@ -54,12 +55,14 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
 
     /** What is written is what consumers have come to just then, and that may be on the way from one look to the next. */
     private void lookAtConsumers(EngineLife life) {
+        boolean failsReads = life.disk.failAllReads(false);
         for (StreamEntry entry : life.served().snapshot()) {
             StreamModel model = streams.get(entry.name());
             if (entry.stream() != null && model != null && model.phase != Phase.GONE) {
                 model.lookAtConsumers(entry);
             }
         }
+        life.disk.failAllReads(failsReads);
     }
 
     @Override
@@ -82,9 +85,15 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
     }
 
     private void look(EngineLife life) {
+        boolean failsReads = life.disk.failAllReads(false);
+        facts.hasFailedReads = life.disk.failedReads() > 0;
         look(life, false);
         look(life, true);
         streams.values().forEach(StreamModel::lookWhileDeleted);
+        life.disk.failAllReads(failsReads);
+        if (failsReads) {
+            life.dropBuffers();
+        }
     }
 
     /** Those that have the messages of others are looked at after these. */

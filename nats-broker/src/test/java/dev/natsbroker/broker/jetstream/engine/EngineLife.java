@@ -21,6 +21,8 @@ import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
+import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneHost;
 import dev.natsbroker.broker.lane.LaneIntake;
@@ -307,6 +309,22 @@ final class EngineLife implements AutoCloseable {
                 FileStorage.reportDamage(new CollectingLog(), ACCOUNT, files);
             }
         }
+    }
+
+    /** Lets the stores forget what a check has made them read, so that the server has to ask its disk. */
+    void dropBuffers() {
+        for (StreamEntry entry : served().snapshot()) {
+            Stream stream = entry.stream();
+            if (stream != null && stream.isActive() && stream.store() instanceof FileStreamStore files) {
+                stream.services().lane().execute(() -> dropBuffers(files));
+            }
+        }
+    }
+
+    private void dropBuffers(FileStreamStore files) {
+        files.cache(new ReadCache());
+        files.tick();
+        files.tick();
     }
 
     List<UnreadableStream> unreadable() {

@@ -39,6 +39,7 @@ final class EngineSimulation {
     private final boolean hasBadClock;
 
     private int setting;
+    private boolean hasReadErrors;
 
     EngineSimulation(long seed) throws IOException {
         random = new Random(seed * 0x9E37_79B9_7F4A_7C15L); // neighbours are to differ from the first number on
@@ -73,6 +74,12 @@ final class EngineSimulation {
 
     void run() throws IOException {
         runEncryptedFrom(LIVES);
+    }
+
+    /** Lets the disk fail its reads now and then. */
+    void runWithReadErrors() throws IOException {
+        hasReadErrors = true;
+        run();
     }
 
     /** The lives before {@code firstEncrypted} have no key. */
@@ -194,6 +201,7 @@ final class EngineSimulation {
         for (int i = 0; i < steps && !disk.isImageTaken(); i++) {
             step(server);
         }
+        disk.failAllReads(false);
         disk.capacity(Long.MAX_VALUE);
         if (!disk.isImageTaken() && random.nextBoolean()) {
             comeToRest(server);
@@ -224,6 +232,10 @@ final class EngineSimulation {
         }
         if (random.nextInt(25) == 0) {
             setClock();
+        }
+        if (hasReadErrors && random.nextInt(12) == 0) {
+            disk.failAllReads(random.nextInt(3) == 0);
+            faulty = true;
         }
         client.act();
         for (int i = random.nextInt(6); i > 0 && !disk.isImageTaken(); i--) {
@@ -263,6 +275,12 @@ final class EngineSimulation {
     }
 
     private void check(EngineLife server) {
+        if (hasReadErrors
+                && server.troubles.stream()
+                        .anyMatch(line ->
+                                line.contains("failure to read") && line.matches("(?s).*(unreadable|lost).*"))) {
+            throw new AssertionError("A failed read counts as a loss: " + server.troubles);
+        }
         if (!server.troubles.isEmpty() && !faulty) {
             throw new AssertionError("The server complains: " + server.troubles);
         }

@@ -12,6 +12,11 @@ class EngineSimulationTest {
         new EngineSimulation(seed).run();
     }
 
+    @Sweep(15)
+    void shouldPassNoMessageThatItCannotRead(long seed) throws Exception {
+        new EngineSimulation(seed).runWithReadErrors();
+    }
+
     @Sweep(20)
     void shouldKeepItWhenEncrypted(long seed) throws Exception {
         new EngineSimulation(seed).runEncryptedFrom(0);

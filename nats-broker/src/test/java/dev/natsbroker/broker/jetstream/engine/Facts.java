@@ -15,6 +15,9 @@ final class Facts {
     /** Whether the device was full at some time of the present life: what comes by itself may be missing. */
     boolean wasFull;
 
+    /** Whether the disk has failed a read in this life. */
+    boolean hasFailedReads;
+
     /** The latest date that the wall clock has shown. */
     long latestDateNanos;
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.model.MissCause;
+import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
@@ -62,6 +63,9 @@ final class StreamModel {
     private @Nullable Stream living;
     /** Whether the living stream has ended; what it does then is not logged. */
     private boolean ended;
+
+    /** Whether a failed read has stopped the store in the middle of a change, which its recovery completes or undoes. */
+    private boolean isInterrupted;
 
     private record Identified(long sentNanos, long sequence) {}
 
@@ -186,10 +190,13 @@ final class StreamModel {
         }
         entry = found;
         living = stream;
+        isInterrupted |= facts.hasFailedReads && stream.store().hasFailed();
         if (history.isEmpty() || !last().isStillThatOf(stream)) {
             StreamSnapshot next = StreamSnapshot.of(stream);
-            next.checkConsistency(stream);
-            if (!history.isEmpty()) {
+            if (!isInterrupted) {
+                next.checkConsistency(stream);
+            }
+            if (!history.isEmpty() && !isInterrupted) {
                 stepTo(next, stream).check();
             }
             note(next);
@@ -307,8 +314,11 @@ final class StreamModel {
         living = stream;
         ended = false;
         StreamSnapshot found = StreamSnapshot.of(stream);
-        found.checkConsistency(stream);
-        StreamStep.checkLimits(found);
+        boolean hasFailedAgain = facts.hasFailedReads && stream.store().hasFailed();
+        if (!hasFailedAgain) {
+            found.checkConsistency(stream);
+            StreamStep.checkLimits(found);
+        }
         unsureUpTo = facts.wasSetForward ? Long.MAX_VALUE : unsureUpTo;
         String problem = history.isEmpty() ? null : problemOf(found, stream);
         problem = problem == null ? found.problemOfBatches(history) : problem;
@@ -330,6 +340,7 @@ final class StreamModel {
         if (!there.isEmpty()) {
             throw new AssertionError("Consumers " + there.keySet() + " of " + name + " come from nowhere");
         }
+        isInterrupted = false;
         removals.clear();
         history.clear();
         note(found);
@@ -337,6 +348,9 @@ final class StreamModel {
     }
 
     private @Nullable String problemOf(StreamSnapshot found, Stream stream) {
+        if (isInterrupted && mayRemoveMessages(found.config())) {
+            return found.last() < history.get(safe).last() ? "it ends at " + found.last() : null;
+        }
         String problem = "no state";
         TrueTime now = now(stream);
         for (int i = history.size() - 1; i >= safe && problem != null; i--) {
@@ -347,6 +361,14 @@ final class StreamModel {
             }
         }
         return problem;
+    }
+
+    private boolean mayRemoveMessages(StreamConfig config) {
+        return hasHadLimits
+                || hasLostMessages
+                || config.allowRollup()
+                || config.allowMsgTtl()
+                || config.retention() != RetentionPolicy.LIMITS;
     }
 
     /**

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -33,6 +34,10 @@ final class ClusterSimulation {
 
     private final Map<String, AdversarialGroup> groups = new TreeMap<>();
     private final List<Ledger> ledgers = new ArrayList<>();
+    /** Whether disks fail their reads now and then. That has a random source of its own, so that other runs do not depend on it. */
+    private final boolean hasReadErrors;
+
+    private final Random readErrors;
     private final int size;
     private final boolean hasBadDisk;
 
@@ -50,6 +55,8 @@ final class ClusterSimulation {
         this.size = world.any(sizes);
         this.hasBadDisk = world.random.nextBoolean();
         this.damagesAll = hasBadDisk && seed % 2 == 0;
+        this.hasReadErrors = seed % 3 == 1;
+        this.readErrors = new Random(seed);
     }
 
     /** Starts the servers, and waits until they have found each other. */
@@ -71,6 +78,9 @@ final class ClusterSimulation {
         }
         world.runFor(Duration.ofSeconds(2)); // followers begin to answer direct gets
         for (int step = 0; step < STEPS; step++) {
+            if (hasReadErrors && readErrors.nextInt(15) == 0) {
+                failReadsForAWhile();
+            }
             world.any(ledgers).act();
             world.runFor(Duration.ofMillis(world.random.nextInt(world.any(List.of(2, 20, 200)))));
             if (world.random.nextInt(8) == 0) {
@@ -95,6 +105,7 @@ final class ClusterSimulation {
     void assertNoFaults() {
         assertThat(world.faults)
                 .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE) || fault.contains("no replica has"))
+                .filteredOn(fault -> !hasReadErrors || !isOfReadError(fault))
                 .filteredOn(fault -> !damagesAll || !fault.contains("is damaged and is repaired"))
                 .isEmpty();
     }
@@ -225,7 +236,28 @@ final class ClusterSimulation {
         }
         if (damagesAll && server.isAlive()) {
             int share = server.name.charAt(1) - '1';
+            boolean failsReads = server.disk.failAllReads(false);
             new Damage(world, server.disk).toMessages(number -> number % size == share && world.random.nextInt(3) == 0);
+            server.disk.failAllReads(failsReads);
+        }
+    }
+
+    private static boolean isOfReadError(String fault) {
+        return fault.matches("(?s).*(Simulated failure to read|cannot read its files).*")
+                && !fault.matches("(?s).*(damaged|lost|\tat ).*");
+    }
+
+    /** On any number of servers, as when they share a volume. */
+    private void failReadsForAWhile() {
+        for (SimulatedServer server : world.servers.values()) {
+            if (readErrors.nextBoolean()) {
+                world.tell("reads fail on " + server.name);
+                server.disk.failAllReads(true);
+                world.after(
+                        Duration.ofMillis(readErrors.nextInt(2_000)),
+                        Runnable::run,
+                        () -> server.disk.failAllReads(false));
+            }
         }
     }
 
