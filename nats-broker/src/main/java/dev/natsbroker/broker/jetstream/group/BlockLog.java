@@ -35,6 +35,9 @@ final class BlockLog implements SharedLog, LogWindow {
 
         /** See {@link BlockLog#eraseEntries}. Called on any thread while a store is opened. */
         void erased();
+
+        /** See {@link BlockLog#requestCheckpoint}. */
+        void checkpointRequested();
     }
 
     private static final int BUFFER_BYTES = 4 << 10;
@@ -300,6 +303,11 @@ final class BlockLog implements SharedLog, LogWindow {
     public void assetFailed(Throwable cause) {
         abandon();
         listener.failed(cause);
+    }
+
+    @Override
+    public void requestCheckpoint() {
+        listener.checkpointRequested();
     }
 
     @Override

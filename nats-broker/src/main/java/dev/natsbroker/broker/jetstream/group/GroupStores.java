@@ -368,6 +368,7 @@ final class GroupStores implements BlockLog.Listener {
         attached.commits().logAll();
         stores.forEach(store -> store.asset().logAll());
         log.propose();
+        JournaledAsset.limitExcess(stores.stream().map(FileStreamStore::asset).toList(), context.checkpointBytes() / 2);
         List<JournaledAsset.CheckpointWork> works = stores.stream()
                 .filter(store -> store.asset().isDirty())
                 .map(store -> store.asset().checkpoint(log.position()))
@@ -474,6 +475,11 @@ final class GroupStores implements BlockLog.Listener {
                 }
             });
         }
+    }
+
+    @Override
+    public void checkpointRequested() {
+        replica.requestCheckpoint();
     }
 
     @Override

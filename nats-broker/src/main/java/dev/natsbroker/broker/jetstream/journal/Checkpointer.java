@@ -186,6 +186,7 @@ final class Checkpointer {
     /** On a full disk, alternate checkpoints include only the assets that free space, so that those get all the remaining space. Not when closing. */
     private void captureAll(boolean full) {
         oneByOne = full;
+        limitExcess();
         List<JournaledAsset> dirty =
                 assets.stream().filter(JournaledAsset::isDirty).toList();
         List<JournaledAsset> freeing =
@@ -220,6 +221,11 @@ final class Checkpointer {
     /** See {@link JournaledAsset#reclaimableBytes}. */
     long reclaimableBytes() {
         return assets.stream().mapToLong(JournaledAsset::reclaimableBytes).sum();
+    }
+
+    /** See {@link JournaledAsset#limitExcess}. */
+    boolean limitExcess() {
+        return JournaledAsset.limitExcess(assets, setup.options().fileBytes() / 2);
     }
 
     /** Stops the running checkpoint after its current step; from then on the assets' files belong to the next recovery. */

@@ -48,6 +48,9 @@ public interface CommandLog {
      */
     default void eraseEntries() {}
 
+    /** Asks for a checkpoint soon, because it would free space. */
+    default void requestCheckpoint() {}
+
     /** Whether every {@link #append} fails from now on. */
     default boolean hasFailed() {
         return false;

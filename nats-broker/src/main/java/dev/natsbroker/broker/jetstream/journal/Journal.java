@@ -42,6 +42,7 @@ public final class Journal implements SharedLog {
     private final JournalErasure erasure;
     private final DelayedTask reclaim;
     private final Closing closing = new Closing();
+    private boolean isCheckpointRequested;
 
     private Journal(Disk disk, Path directory, long start, JournalSetup setup) {
         this.setup = setup;
@@ -149,6 +150,21 @@ public final class Journal implements SharedLog {
     }
 
     @Override
+    public void requestCheckpoint() {
+        if (!isCheckpointRequested) {
+            isCheckpointRequested = true;
+            setup.lane()
+                    .execute(
+                            () -> { // later, so that the streams share it
+                                isCheckpointRequested = false;
+                                if (status.isActive()) {
+                                    committer.checkpoint();
+                                }
+                            });
+        }
+    }
+
+    @Override
     public void eraseEntries() {
         erasure.request(position());
     }
@@ -207,7 +223,8 @@ public final class Journal implements SharedLog {
     private void reclaimSpace() {
         if (status.isActive()
                 && !checkpointer.isRunning()
-                && checkpointer.reclaimableBytes() >= setup.options().fileBytes() / RECLAIM_PART) {
+                && (checkpointer.reclaimableBytes() >= setup.options().fileBytes() / RECLAIM_PART
+                        || checkpointer.limitExcess())) {
             committer.checkpoint();
         }
     }

@@ -3,6 +3,9 @@ package dev.natsbroker.broker.jetstream.journal;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 
 /** A stream (with its consumers) whose effects go through a {@link CommandLog}. Its lane calls every method. */
 public interface JournaledAsset {
@@ -23,6 +26,32 @@ public interface JournaledAsset {
     /** About how much space of removed messages the next checkpoints would free. */
     default long reclaimableBytes() {
         return 0;
+    }
+
+    /** About how much more they would free after {@link #requestShrink}. */
+    default long excessBytes() {
+        return 0;
+    }
+
+    /** Has the next checkpoint also rewrite the files that a busy asset leaves alone, because that costs more writes. */
+    default void requestShrink() {}
+
+    /** Has the assets with the most excess shrink, until the others have at most {@code allowedBytes} together. Returns whether any has to. */
+    static boolean limitExcess(Collection<? extends JournaledAsset> assets, long allowedBytes) {
+        record Excess(JournaledAsset asset, long bytes) {}
+        List<Excess> ascending = assets.stream()
+                .map(asset -> new Excess(asset, asset.excessBytes()))
+                .filter(excess -> excess.bytes > 0)
+                .sorted(Comparator.comparingLong(Excess::bytes))
+                .toList();
+        long total = 0;
+        for (Excess excess : ascending) {
+            total += excess.bytes;
+            if (total > allowedBytes) {
+                excess.asset.requestShrink();
+            }
+        }
+        return total > allowedBytes;
     }
 
     /**

@@ -280,6 +280,14 @@ public final class LaneLog implements LogListener {
         }
 
         @Override
+        public void requestCheckpoint() {
+            SharedLog own = log;
+            if (own != null) {
+                own.requestCheckpoint();
+            }
+        }
+
+        @Override
         public void eraseEntries() {
             SharedLog own = log;
             if (own != null) { // a recovery deletes all files of the journal

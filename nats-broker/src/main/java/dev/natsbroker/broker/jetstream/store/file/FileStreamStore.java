@@ -63,6 +63,7 @@ public final class FileStreamStore implements StreamStore {
     private final HeldEntries held;
     private final StreamReplay replay;
     private final StoreAsset asset;
+    private final IdleShrinking shrinking;
     private boolean used;
 
     private FileStreamStore(
@@ -83,7 +84,8 @@ public final class FileStreamStore implements StreamStore {
                 producers);
         held = new HeldEntries(context);
         replay = new StreamReplay(context, messages, metadata, held);
-        asset = new StoreAsset(context, messages, metadata, replay);
+        shrinking = new IdleShrinking(context, messages, metadata);
+        asset = new StoreAsset(context, messages, metadata, replay, shrinking);
         large.thenRun(messages.segments()::markLarge);
         messages.removal().onErased((from, to) -> metadata.extras().ids().erase(from, to, sequence -> !has(sequence)));
     }
@@ -432,6 +434,7 @@ public final class FileStreamStore implements StreamStore {
         if (!context.health().hasFailed()) {
             messages.subjects().maintain(isIdle);
             metadata.extras().ids().maintain(isIdle);
+            shrinking.tick();
         }
     }
 

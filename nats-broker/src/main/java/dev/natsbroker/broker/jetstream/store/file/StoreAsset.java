@@ -14,12 +14,19 @@ public final class StoreAsset implements JournaledAsset {
     private final FileMessages messages;
     private final FileMetadata metadata;
     private final StreamReplay replay;
+    private final IdleShrinking shrinking;
 
-    StoreAsset(StoreContext context, FileMessages messages, FileMetadata metadata, StreamReplay replay) {
+    StoreAsset(
+            StoreContext context,
+            FileMessages messages,
+            FileMetadata metadata,
+            StreamReplay replay,
+            IdleShrinking shrinking) {
         this.context = context;
         this.messages = messages;
         this.metadata = metadata;
         this.replay = replay;
+        this.shrinking = shrinking;
     }
 
     @Override
@@ -55,8 +62,18 @@ public final class StoreAsset implements JournaledAsset {
     }
 
     @Override
+    public long excessBytes() {
+        return context.health().hasFailed() ? 0 : shrinking.excessBytes();
+    }
+
+    @Override
+    public void requestShrink() {
+        messages.capture().requestShrink();
+    }
+
+    @Override
     public CheckpointWork checkpoint(long journalPosition) {
-        return new StoreCheckpoint(context, messages, metadata).capture(journalPosition);
+        return new StoreCheckpoint(context, messages, metadata, shrinking).capture(journalPosition);
     }
 
     @Override

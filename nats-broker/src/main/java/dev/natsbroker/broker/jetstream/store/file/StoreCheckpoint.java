@@ -41,6 +41,7 @@ final class StoreCheckpoint implements CheckpointWork {
     private final StoreContext context;
     private final FileMessages messages;
     private final FileMetadata metadata;
+    private final IdleShrinking shrinking;
 
     private final SegmentCheckpoint segments = new SegmentCheckpoint();
     /** Write the manifests of the indexes on disk. */
@@ -57,10 +58,11 @@ final class StoreCheckpoint implements CheckpointWork {
     private @Nullable DiskFullException full;
     private @Nullable StoreFailedException failed;
 
-    StoreCheckpoint(StoreContext context, FileMessages messages, FileMetadata metadata) {
+    StoreCheckpoint(StoreContext context, FileMessages messages, FileMetadata metadata, IdleShrinking shrinking) {
         this.context = context;
         this.messages = messages;
         this.metadata = metadata;
+        this.shrinking = shrinking;
     }
 
     /** Captures what has to be written. If the store has failed, writing it fails, and so does the journal, which must keep the entries. */
@@ -191,7 +193,7 @@ final class StoreCheckpoint implements CheckpointWork {
     @Override
     public void done() {
         if (!context.health().isDeleted()) {
-            messages.capture().done(segments);
+            shrinking.checkpointDone(messages.capture().done(segments));
         }
     }
 

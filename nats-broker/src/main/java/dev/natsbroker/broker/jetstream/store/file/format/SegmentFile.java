@@ -127,6 +127,14 @@ public final class SegmentFile implements DiskFile {
         return String.join(" and at ", (lacking.isEmpty() ? present : lacking).values());
     }
 
+    /** How many of its first {@code length} bytes are in this blob file. */
+    public int bytesIn(BlobName name, int length) {
+        return extents.all().stream()
+                .filter(extent -> name.equals(extent.blob()) && extent.offset() < length)
+                .mapToInt(extent -> Math.min(extent.end(), length) - extent.offset())
+                .sum();
+    }
+
     /** Whether its files are long enough for its first {@code length} bytes. */
     public boolean holds(int length) throws IOException {
         int at = 0;

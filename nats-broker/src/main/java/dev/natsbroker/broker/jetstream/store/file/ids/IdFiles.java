@@ -64,6 +64,11 @@ final class IdFiles {
         return found.stream().mapToLong(PartName::checkpoint).max().orElse(0);
     }
 
+    /** The oldest part that has a file; {@link Long#MAX_VALUE} if there is none. */
+    long firstPart() {
+        return parts.isEmpty() ? Long.MAX_VALUE : parts.firstKey();
+    }
+
     boolean has(long part) {
         return parts.containsKey(part);
     }

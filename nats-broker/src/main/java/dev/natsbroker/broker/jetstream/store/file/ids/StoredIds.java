@@ -45,6 +45,9 @@ public final class StoredIds implements MessageIdTable {
     /** A stream with this many messages and no ids keeps an empty file, so that its start need not search the messages for ids. */
     private static final int MARKED_MESSAGES = 1 << 16;
 
+    /** Fewer expired ids are not worth a checkpoint. */
+    private static final int EXPIRED_MIN = 256;
+
     private final StoreContext context;
     private final int idsPerPart;
     private final SpillTrigger trigger;
@@ -62,6 +65,9 @@ public final class StoredIds implements MessageIdTable {
 
     /** The number at which the empty file was written, or -1. */
     private long markedAt = -1;
+
+    /** The files have no entry before this number. */
+    private long emptyAt;
 
     /** The parts whose files have ids that were erased since the last checkpoint. */
     private final Set<Long> erasedParts = new TreeSet<>();
@@ -264,6 +270,7 @@ public final class StoredIds implements MessageIdTable {
         }
         if (recent.size() == 0 && spilled.isEmpty()) {
             recent.continueAt(part.from());
+            emptyAt = part.from();
         }
         if (part.from() != recent.nextNumber()) {
             readAgain();
@@ -321,6 +328,7 @@ public final class StoredIds implements MessageIdTable {
         }
         erasedParts.clear();
         written = next;
+        emptyAt = isEmpty() ? next : emptyAt;
         markedAt = isMarked(messages) ? next : -1;
         long first = spilled.isEmpty() ? recent.firstNumber() / idsPerPart : spilled.firstPart();
         files.retain(first, markedAt >= 0 ? first : isEmpty() ? -1 : (next - 1) / idsPerPart, obsolete);
@@ -328,6 +336,14 @@ public final class StoredIds implements MessageIdTable {
         work.index = spilled.snapshot();
         spilled.supersede(number, obsolete);
         return work;
+    }
+
+    /** Whether the next checkpoint deletes files with many expired ids. */
+    public boolean hasExpiredFiles() {
+        if (isEmpty()) {
+            return files.firstPart() != Long.MAX_VALUE && recent.nextNumber() - emptyAt >= EXPIRED_MIN;
+        }
+        return files.firstPart() < (spilled.isEmpty() ? recent.firstNumber() / idsPerPart : spilled.firstPart());
     }
 
     private boolean isEmpty() {

@@ -175,6 +175,19 @@ public final class DiskMap {
         runs.maintain();
     }
 
+    /** Has {@link #maintain} rewrite the runs if they hold half as many entries again as the map has keys. */
+    public void shrinkTo(long keys) {
+        if (runs.entries() > keys + keys / 2) {
+            flush();
+            runs.mergeAll();
+        }
+    }
+
+    /** Whether the next checkpoint deletes runs. */
+    public boolean hasObsoleteFiles() {
+        return runs.hasObsolete();
+    }
+
     /** Frees the cached pages of a map that is not in use. */
     public void evictPages() {
         runs.evictPages();

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file.lsm;
 
+import dev.natsbroker.broker.disk.SideBySide;
+import java.io.IOException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -16,6 +19,9 @@ public final class IndexMemory {
     /** Less than this fraction is not worth a file, even if the budget is exceeded. */
     private static final int LEAST_SHARE = 256;
 
+    private static final int REWRITE_BYTES_MAX = 24 << 20;
+
+    private final Semaphore rewriteBytes = new Semaphore(REWRITE_BYTES_MAX, true);
     private final DiskIndexOptions options;
     private final PageCache pages;
     private final AtomicLong usedBytes = new AtomicLong();
@@ -32,6 +38,17 @@ public final class IndexMemory {
     /** The bytes of all tables, memtables and cached pages. */
     public long usedBytes() {
         return usedBytes.get() + pages.usedBytes();
+    }
+
+    /** Runs background work that holds a segment and its index in memory. It waits while too many other streams do, or they would fill the heap. */
+    public void whileHolding(long bytes, SideBySide.Work work) throws IOException {
+        int permits = (int) Math.min(bytes, REWRITE_BYTES_MAX);
+        rewriteBytes.acquireUninterruptibly(permits);
+        try {
+            work.run();
+        } finally {
+            rewriteBytes.release(permits);
+        }
     }
 
     PageCache pages() {

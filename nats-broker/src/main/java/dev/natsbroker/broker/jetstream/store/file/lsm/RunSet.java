@@ -42,6 +42,7 @@ final class RunSet {
     private long unlistedFrom;
 
     private long floor;
+    private boolean isFullMergeDue;
 
     RunSet(RunFiles files, Executor background) {
         this.files = files;
@@ -91,6 +92,7 @@ final class RunSet {
 
     /** Takes over a memtable that no longer changes. */
     void flush(Memtable memtable) {
+        isFullMergeDue = false; // the map is in use again
         flushes.add(0, startFlush(memtable, flushes.isEmpty() && runs.isEmpty()));
     }
 
@@ -111,7 +113,9 @@ final class RunSet {
         boolean hasFlushed = installFlushes();
         boolean hasMerged = installMerges();
         dropExpired();
-        if (hasFlushed || hasMerged) {
+        if (isFullMergeDue && flushes.isEmpty() && merges.isEmpty()) {
+            startFullMerge();
+        } else if (!isFullMergeDue && (hasFlushed || hasMerged)) {
             startMerge();
         }
     }
@@ -170,12 +174,37 @@ final class RunSet {
         for (int from = 0; from + MERGE_WIDTH <= runs.size(); from++) {
             List<SortedRun> inputs = similarRuns(from);
             if (inputs.size() >= MERGE_WIDTH && hasSpaceFor(inputs)) {
-                Supplier<KeyCursor> source = () ->
-                        new MergedCursor(inputs.stream().map(SortedRun::cursor).toList());
-                merges.add(new Merge(inputs, start(source, from + inputs.size() == runs.size())));
+                startMerge(inputs, from + inputs.size() == runs.size());
                 return;
             }
         }
+    }
+
+    private void startMerge(List<SortedRun> inputs, boolean isOldest) {
+        Supplier<KeyCursor> source =
+                () -> new MergedCursor(inputs.stream().map(SortedRun::cursor).toList());
+        merges.add(new Merge(inputs, start(source, isOldest)));
+    }
+
+    /** Has all runs merged into one, without tombstones and replaced entries, once the present background work is installed. */
+    void mergeAll() {
+        isFullMergeDue = true;
+    }
+
+    private void startFullMerge() throws IOException {
+        isFullMergeDue = false;
+        if (runs.size() > 1 && hasSpaceFor(runs)) {
+            startMerge(List.copyOf(runs), true);
+        }
+    }
+
+    /** The entries of all runs, including tombstones and replaced ones. */
+    long entries() {
+        return runs.stream().mapToLong(run -> run.info().entries()).sum();
+    }
+
+    boolean hasObsolete() {
+        return !obsolete.isEmpty();
     }
 
     /** Adjacent runs, each of which is not much larger than the newer ones together; any, if there are too many runs. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.blob.Blob;
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import dev.natsbroker.broker.jetstream.blob.Piece;
@@ -12,8 +13,10 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -32,6 +35,9 @@ public final class BlobLinks {
 
     /** The blob files in the stream's directory, each with the offset up to which segments have referred to it. */
     private final NavigableMap<BlobName, Integer> linked = new TreeMap<>();
+
+    /** The lengths of those that were loaded: their ends may have belonged to segments that are gone. */
+    private final Map<BlobName, Long> loadedLengths = new HashMap<>();
 
     /** The files that segments have begun to refer to, or refer to more of, since the last checkpoint. */
     private Set<Blob> unforced = new LinkedHashSet<>();
@@ -61,13 +67,22 @@ public final class BlobLinks {
     /** Learns the files of a segment that is being loaded. */
     void found(Segment segment, SegmentFile file) {
         file.blobs(segment.written).forEach((name, end) -> {
-            refer(segment, name, end);
+            refer(segment, name, end, file.bytesIn(name, segment.written));
+            loadedLengths.computeIfAbsent(name, this::lengthOf);
             lastId = Math.max(lastId, name.id());
         });
     }
 
-    private void refer(Segment segment, BlobName name, int end) {
-        segment.referTo(name);
+    private long lengthOf(BlobName name) {
+        try (DiskFile file = context.disk().openExisting(pathOf(name))) {
+            return file.size();
+        } catch (IOException e) {
+            return 0; // reported when its messages are read
+        }
+    }
+
+    private void refer(Segment segment, BlobName name, int end, int bytes) {
+        segment.referTo(name, bytes);
         linked.merge(name, end, Math::max);
     }
 
@@ -158,7 +173,7 @@ public final class BlobLinks {
             return at;
         }
         copy(segment, tail, at, from);
-        refer(segment, name, first.offset() + to - start);
+        refer(segment, name, first.offset() + to - start, to - from);
         unforced.add(blob);
         segments.file(segment).refer(name, first.offset() + from - start, to - from, from);
         return to;
@@ -211,14 +226,32 @@ public final class BlobLinks {
         unforced.addAll(notForced);
     }
 
+    /** For each file, the bytes that no segment refers to. */
+    Map<BlobName, Long> unreferencedBytes() {
+        Map<BlobName, Long> rest = new HashMap<>(loadedLengths);
+        linked.forEach((name, end) -> rest.merge(name, (long) end, Math::max));
+        segments.all()
+                .forEach(segment -> segment.blobs.forEach((name, bytes) -> rest.merge(name, (long) -bytes, Long::sum)));
+        return rest;
+    }
+
+    /** Has later messages go to another file than those up to {@code sequence}, so that they do not keep its space. */
+    void endFilesAt(long sequence) {
+        BlobFiles blobs = blobs();
+        if (blobs != null && blobs.isUsedBy(context.asset())) {
+            blobs.forget(context.asset(), sequence);
+        }
+    }
+
     /** Forgets the files that no segment refers to; the checkpoint that is being captured deletes them. */
     List<Path> takeUnused() {
         if (linked.isEmpty()) {
             return List.of();
         }
         Set<BlobName> unused = new TreeSet<>(linked.keySet());
-        segments.all().forEach(segment -> segment.blobs.forEach(unused::remove));
+        segments.all().forEach(segment -> segment.blobs.keySet().forEach(unused::remove));
         linked.keySet().removeAll(unused);
+        loadedLengths.keySet().removeAll(unused);
         if (currentName != null && unused.contains(currentName)) {
             current = null;
         }

@@ -7,31 +7,55 @@ import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a segment without its deleted messages, as its next generation. The old file stays until a checkpoint references the new one.
  * Captured on the stream's lane, and run on the sync thread once the deletions are durable.
  *
+ * <p>Several adjacent segments become the next generation of the first.
+ *
  * <p>A list of deletions is retained as long as a segment that it refers to may still hold the messages: until that segment is removed, or is
  * compacted after the list was written.
  */
 final class Compaction {
-    final Segment segment;
+    /** An older segment: its last sequence, and the number of the checkpoint at which it was rewritten. */
+    record Older(long last, long compactedAt) {}
+
+    private record Input(Segment segment, Path path, int written, Deletions deleted) {}
+
+    /** The memory for each sequence while the new index grows. */
+    private static final int ENTRY_BYTES = 48;
+
+    final List<Segment> segments;
+
     private final StoreContext context;
-    private final Deletions deleted;
+    private final IndexMemory memory;
+    private final List<Input> inputs;
+    private final long first;
+    private final long last;
+    private final long lastTime;
     private final int generation;
-    private final int written;
+    private final int outputBytes;
     private final long number;
-    /** The first sequence of each older segment, and the number of the checkpoint at which it was rewritten. */
-    private final NavigableMap<Long, Long> older;
+
+    /** By their first sequences. */
+    private final NavigableMap<Long, Older> older;
+
+    /** The segment that was read last, which a failure or damage is about. */
+    Segment segment;
+
+    IndexLayout layout = IndexLayout.UNKNOWN;
 
     /** The new segment's contents, or null if nothing was rewritten. */
     @Nullable
@@ -46,12 +70,28 @@ final class Compaction {
     /** Whether any damage was found. The segment is then not rewritten, so that no unread data is discarded. */
     boolean isDamaged;
 
-    Compaction(StoreContext context, Segment segment, long number, NavigableMap<Long, Long> older) {
+    Compaction(
+            StoreContext context,
+            IndexMemory memory,
+            List<Segment> segments,
+            long number,
+            NavigableMap<Long, Older> older) {
         this.context = context;
-        this.segment = segment;
-        this.deleted = segment.deleted.copy();
+        this.memory = memory;
+        this.segments = segments;
+        this.segment = segments.get(0);
+        this.inputs = segments.stream()
+                .map(each -> new Input(
+                        each, context.files().segment(each.first, each.generation), each.written, each.deleted.copy()))
+                .toList();
+        this.first = segment.first;
+        this.last = segments.get(segments.size() - 1).last;
+        this.lastTime = segments.stream()
+                .mapToLong(each -> each.lastTime)
+                .reduce(0, (before, time) -> time == 0 ? before : time);
         this.generation = segment.generation + 1;
-        this.written = segment.written;
+        this.outputBytes =
+                Math.toIntExact(segments.stream().mapToLong(Segment::liveLength).sum());
         this.number = number;
         this.older = older;
     }
@@ -59,6 +99,10 @@ final class Compaction {
     /** The checkpoint whose deleted messages the new generation omits. */
     long number() {
         return number;
+    }
+
+    boolean hasSucceeded() {
+        return nothingLeft || result != null;
     }
 
     /** Whether a sealed segment is worth compacting. */
@@ -72,7 +116,9 @@ final class Compaction {
     /** Writes the new generation's files. A failure is only recorded: the old generation remains usable. */
     void run() {
         try {
-            rewrite(context.disk());
+            long longest = inputs.stream().mapToLong(Input::written).max().orElse(0);
+            memory.whileHolding(
+                    longest + 2L * outputBytes + ENTRY_BYTES * (last - first + 1), () -> rewrite(context.disk()));
         } catch (DiskFullException | OutOfMemoryError e) {
             result = null; // another checkpoint will retry
             nothingLeft = false;
@@ -83,28 +129,32 @@ final class Compaction {
     }
 
     private void rewrite(Disk disk) throws IOException {
-        SegmentScan scan = read(disk);
-        if (scan == null) {
-            return;
+        Writer writer = new Writer();
+        for (Input input : inputs) {
+            segment = input.segment;
+            SegmentScan scan = read(disk, input.path, input.written);
+            if (scan == null) {
+                return;
+            }
+            if (!writer.copy(input, scan)) {
+                isDamaged = true;
+                return;
+            }
         }
-        Writer writer = new Writer(new byte[scan.length() + SegmentHeader.SIZE]);
-        scan.forEach(writer, true);
-        if (writer.sawDamage || scan.length() < written) {
-            isDamaged = true;
-            return;
-        }
+        writer.addLists();
         nothingLeft = writer.length == SegmentHeader.SIZE;
         if (!nothingLeft) {
             SegmentContents contents = writer.contents();
-            byte[] file = java.util.Arrays.copyOf(writer.output, writer.length);
-            writeFiles(disk, file, IndexFile.encode(context.asset(), contents));
+            byte[] file = Arrays.copyOf(writer.output, writer.length);
+            byte[] index = IndexFile.encode(context.asset(), contents);
+            writeFiles(disk, file, index);
+            layout = IndexLayout.of(index);
             result = contents;
         }
     }
 
     /** Null if the disk fails the read: another checkpoint tries again. */
-    private @Nullable SegmentScan read(Disk disk) throws IOException {
-        Path path = context.files().segment(segment.first, generation - 1);
+    private @Nullable SegmentScan read(Disk disk, Path path, int written) throws IOException {
         try {
             return SegmentScan.read(disk, path, written);
         } catch (IOException e) {
@@ -118,8 +168,8 @@ final class Compaction {
 
     /** Leaves no file after a failure, because no erasure would find it. */
     private void writeFiles(Disk disk, byte[] file, byte[] index) throws IOException {
-        Path path = context.files().segment(segment.first, generation);
-        Path indexPath = context.files().index(segment.first, generation);
+        Path path = context.files().segment(first, generation);
+        Path indexPath = context.files().index(first, generation);
         try {
             FileFrame.replace(disk, path, file);
             FileFrame.replace(disk, indexPath, index);
@@ -132,15 +182,34 @@ final class Compaction {
     }
 
     private final class Writer implements SegmentScan.Visitor {
-        final byte[] output;
+        byte[] output = new byte[outputBytes];
         int length = SegmentHeader.SIZE;
         boolean sawDamage;
         private long lastIntact;
         private final RecordCodec codec = new RecordCodec();
 
-        Writer(byte[] output) {
-            this.output = output;
-            new SegmentHeader(context.asset(), segment.first, generation, number).put(output, 0);
+        private Deletions deleted = new Deletions();
+
+        /** The deletions that are still needed, by the numbers of their lists. */
+        private final Map<Long, SequenceRanges> lists = new TreeMap<>();
+
+        Writer() {
+            new SegmentHeader(context.asset(), first, generation, number).put(output, 0);
+        }
+
+        /** Returns whether the segment was intact. */
+        boolean copy(Input input, SegmentScan scan) {
+            deleted = input.deleted;
+            scan.forEach(this, true);
+            return !sawDamage && scan.length() >= input.written;
+        }
+
+        private void add(byte[] bytes, int at, int size) {
+            if (length + size > output.length) {
+                output = Arrays.copyOf(output, length + size + length / 8);
+            }
+            System.arraycopy(bytes, at, output, length, size);
+            length += size;
         }
 
         @Override
@@ -150,38 +219,40 @@ final class Compaction {
             damaged.removeIf(claimed -> claimed >= lastIntact);
             long entry = lastIntact - segment.first;
             if (entry >= 0 && entry < SegmentHeader.SPAN_MAX && !deleted.isSet((int) entry)) {
-                int size = RecordCodec.length(bytes, at);
-                System.arraycopy(bytes, at, output, length, size);
-                length += size;
+                add(bytes, at, RecordCodec.length(bytes, at));
             }
         }
 
         @Override
         public void deletes(SequenceRanges ranges, long listNumber) {
-            SequenceRanges needed = new SequenceRanges();
+            SequenceRanges needed = lists.computeIfAbsent(listNumber, unused -> new SequenceRanges());
             ranges.forEach((from, to) -> addNeeded(from, to, listNumber, needed));
+        }
+
+        void addLists() {
+            lists.forEach(this::addList);
+        }
+
+        private void addList(long listNumber, SequenceRanges needed) {
             if (!needed.isEmpty()) {
                 needed.normalize();
                 byte[] body = new byte[RecordCodec.HEADER + needed.encodedMax()];
                 int end = needed.encode(body, RecordCodec.HEADER);
-                int size = codec.encodePlain(
-                        body, 0, RecordCodec.DELETES, segment.last, listNumber, end - RecordCodec.HEADER);
-                System.arraycopy(body, 0, output, length, size);
-                length += size;
+                int size = codec.encodePlain(body, 0, RecordCodec.DELETES, last, listNumber, end - RecordCodec.HEADER);
+                add(body, 0, size);
             }
         }
 
         private void addNeeded(long from, long to, long listNumber, SequenceRanges needed) {
-            Long first = older.floorKey(from);
-            NavigableMap<Long, Long> targets = first == null ? older : older.tailMap(first, true);
-            for (Map.Entry<Long, Long> target : targets.entrySet()) {
+            Long floor = older.floorKey(from);
+            NavigableMap<Long, Older> targets = floor == null ? older : older.tailMap(floor, true);
+            for (Map.Entry<Long, Older> target : targets.entrySet()) {
                 if (target.getKey() > to) {
                     return;
                 }
-                Long next = older.higherKey(target.getKey());
                 long start = Math.max(from, target.getKey());
-                long stop = Math.min(to, (next == null ? segment.first : next) - 1);
-                if (start <= stop && target.getValue() < listNumber) {
+                long stop = Math.min(to, target.getValue().last);
+                if (start <= stop && target.getValue().compactedAt < listNumber) {
                     needed.add(start, stop);
                 }
             }
@@ -201,9 +272,9 @@ final class Compaction {
         }
 
         SegmentContents contents() {
-            ContentsCollector collector = new ContentsCollector(segment.first);
+            ContentsCollector collector = new ContentsCollector(first);
             SegmentScan.of(output, length).forEach(collector, true);
-            return collector.contents(generation, length).endingAt(segment.last, segment.lastTime);
+            return collector.contents(generation, length).endingAt(last, lastTime);
         }
     }
 }

@@ -70,7 +70,7 @@ public record FileMessages(
                 new LoggedChanges(context, segments, writer, compression, totals, changes, removal, producers),
                 new LoggedPurges(context, subjects, segments, writer, totals, search, changes, producers),
                 new SegmentCapture(
-                        context, options.compactionsMax(), segments, links, reader, writer, totals, removal));
+                        context, options, indexes.memory(), segments, links, reader, writer, totals, removal));
     }
 
     /** Writes what is buffered, and releases memory. */

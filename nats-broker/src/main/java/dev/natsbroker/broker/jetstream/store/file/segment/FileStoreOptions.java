@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
  * @param segmentBytes the size at which a segment is sealed and the next one started
  * @param tailBytes how much is buffered in memory before it is written to the segment
  * @param indexBytesMax how much memory the loaded indexes of sealed segments may take together
- * @param compactionsMax how many segments one checkpoint rewrites at most, so that it does not block the sync thread
+ * @param compactionsMax how many full segments one checkpoint rewrites at most, so that it does not block the sync thread
  * @param diskIndexes when and how subjects and message ids move to disk
  */
 public record FileStoreOptions(
@@ -31,6 +31,26 @@ public record FileStoreOptions(
         if (tailBytes < 128 || tailBytes > segmentBytes * 2) {
             throw new IllegalArgumentException("tailBytes is " + tailBytes + ", must be 128 to two segments");
         }
+    }
+
+    /** What the segments of a stream may take whatever it stores: usually 128 KiB. */
+    int slackBytes() {
+        return segmentBytes / 128;
+    }
+
+    /** The least space that is worth a checkpoint: usually 32 KiB. */
+    int gainBytesMin() {
+        return Math.max(SECTOR_BYTES / 4, slackBytes() / 4);
+    }
+
+    /** What the partly filled blocks of a segment's files count as: usually 8 KiB. */
+    int segmentOverheadBytes() {
+        return Math.min(2 * PAGE_BYTES, slackBytes());
+    }
+
+    /** Segments are merged while their messages take no more than this together: usually 128 KiB. */
+    int mergedBytesMax() {
+        return Math.min(32 * PAGE_BYTES, segmentBytes / 2);
     }
 
     /** Adapts a tail of whole pages to what as many pages of {@code disk} hold. */

@@ -30,7 +30,7 @@ final class MessageLocator {
     /** A larger record is not read for its subject. */
     private static final int RECORD_MAX = 64 << 10;
 
-    private record OpenIndex(DiskFile file, long offsetsAt) {}
+    private record OpenIndex(DiskFile file, IndexLayout layout) {}
 
     private final StoreContext context;
     private final Segments segments;
@@ -81,10 +81,7 @@ final class MessageLocator {
         pointRead = 0; // the buffer is reused
         try {
             OpenIndex index = indexFileOf(segment);
-            long at = index.offsetsAt() + (sequence - segment.first) * Integer.BYTES;
-            boolean isRead = index.offsetsAt() >= 0
-                    && index.file().read(buffer.clear().limit(Integer.BYTES), at) == Integer.BYTES;
-            int found = isRead ? buffer.getInt(0) : NONE;
+            int found = index.layout().offsetOf((int) (sequence - segment.first), index.file(), buffer);
             return found > 0 && found <= segment.written - RecordCodec.HEADER ? found : NONE;
         } catch (IOException e) {
             return NONE; // loading the index handles and reports that
@@ -136,8 +133,8 @@ final class MessageLocator {
                 forget(open.keySet().iterator().next());
             }
             DiskFile file = context.disk().openExisting(context.files().index(segment.first, segment.generation));
-            open.put(segment, new OpenIndex(file, NONE)); // so that it is closed even if it cannot be read
-            index = new OpenIndex(file, IndexFile.offsetsAt(file));
+            open.put(segment, new OpenIndex(file, IndexLayout.UNKNOWN)); // closed even if it cannot be read
+            index = new OpenIndex(file, IndexLayout.read(file));
             open.put(segment, index);
         }
         return index;

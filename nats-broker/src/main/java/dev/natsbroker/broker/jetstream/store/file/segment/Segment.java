@@ -3,9 +3,10 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 import dev.natsbroker.broker.jetstream.store.file.format.BlobName;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentFile;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The metadata of one segment that is always in memory. Owned by the stream's lane. */
@@ -41,6 +42,10 @@ final class Segment {
     SequenceRanges listed;
     /** Whether its index file was written. */
     boolean indexed;
+
+    /** The shape of that file, by which its space is judged. */
+    IndexLayout layout = IndexLayout.UNKNOWN;
+
     /** Whether it was written to since its last sync. */
     boolean unforced;
     /** Whether a damaged record was found. The segment is then not compacted, so that no unread data is discarded. */
@@ -54,7 +59,7 @@ final class Segment {
     boolean pinned;
     /** Whether a compaction found nothing to keep, so that the next checkpoint removes it. */
     boolean needless;
-    /** The number of the checkpoint at which a compaction was last tried. */
+    /** The number of the checkpoint at which a compaction last ran to its end. */
     long triedAt;
 
     final Deletions deleted = new Deletions();
@@ -70,8 +75,9 @@ final class Segment {
     @Nullable
     SegmentFile file;
 
-    /** The blob files that it refers to. */
-    List<BlobName> blobs = List.of();
+    /** The blob files that it refers to, each with the number of those bytes. */
+    Map<BlobName, Integer> blobs = Map.of();
+
     /** When its index was used last, on the counter of {@link Segments}. */
     long used;
     /** What {@link Segments} has charged for its loaded index and its open files. */
@@ -88,10 +94,28 @@ final class Segment {
         return bytes * 2 < storedBytes;
     }
 
-    void referTo(BlobName blob) {
-        if (!blobs.contains(blob)) {
-            blobs = Stream.concat(blobs.stream(), Stream.of(blob)).toList();
+    /** The most that its header and the records of its live messages take. A record is up to two bytes longer than its accounted size. */
+    long liveLength() {
+        return Math.max(SegmentHeader.SIZE, Math.min(length, SegmentHeader.SIZE + bytes + 2 * messages));
+    }
+
+    void referTo(BlobName blob, int moreBytes) {
+        if (blobs.isEmpty()) {
+            blobs = new TreeMap<>();
         }
+        blobs.merge(blob, moreBytes, Integer::sum);
+    }
+
+    /** Takes over the sequences of the next segment, whose messages a compaction has added to this one's file. */
+    void absorb(Segment next) {
+        deleted.set(entries(), (int) (next.last - first));
+        for (long live = next.nextLive(next.first); live != 0; live = next.nextLive(live + 1)) {
+            deleted.clear((int) (live - first));
+        }
+        last = next.last;
+        messages += next.messages;
+        bytes += next.bytes;
+        damaged |= next.damaged;
     }
 
     int entries() {

@@ -6,13 +6,13 @@ import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentE
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
+import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Objects;
 
 /**
  * The segments' part of a checkpoint: which files to sync, index, erase, compact and delete, and what changes when that is done. Owned by the
@@ -23,7 +23,8 @@ public final class SegmentCapture {
     private static final int EMPTY_MAX = 64 << 10;
 
     private final StoreContext context;
-    private final int compactionsMax;
+    private final FileStoreOptions options;
+    private final Compactions compactions;
     private final Segments segments;
     private final BlobLinks links;
     private final SegmentReader reader;
@@ -42,9 +43,15 @@ public final class SegmentCapture {
     /** The size of the segments that compactions have made obsolete since the last capture. */
     private long replacedBytes;
 
+    /** The last checkpoint that has dropped a segment. */
+    private long droppedAt;
+
+    private boolean isShrinkRequested;
+
     SegmentCapture(
             StoreContext context,
-            int compactionsMax,
+            FileStoreOptions options,
+            IndexMemory memory,
             Segments segments,
             BlobLinks links,
             SegmentReader reader,
@@ -52,7 +59,8 @@ public final class SegmentCapture {
             MessageTotals totals,
             MessageRemoval removal) {
         this.context = context;
-        this.compactionsMax = compactionsMax;
+        this.options = options;
+        this.compactions = new Compactions(context, options, memory, segments);
         this.segments = segments;
         this.links = links;
         this.reader = reader;
@@ -63,8 +71,16 @@ public final class SegmentCapture {
 
     /** Flushes the tail, begins the checkpoint, and captures the files to sync. */
     public void begin(SegmentCheckpoint work, long position) throws IOException {
+        work.shrinks = isShrinkRequested && plan().isDue();
+        isShrinkRequested = false;
         startFreshIfMostlyDead();
+        if (work.shrinks && plan().endsNewest()) {
+            endNewest(work);
+        }
         writer.flush();
+        if (work.shrinks && writer.listsOnly()) {
+            links.endFilesAt(totals.last());
+        }
         context.progress().beginCheckpoint(position);
         dropDead();
         obsolete.addAll(links.takeUnused());
@@ -75,7 +91,47 @@ public final class SegmentCapture {
         captureIndexes(work);
         captureDeletions(work);
         captureErasures(work);
-        captureCompactions(work);
+        compactions.capture(work, work.shrinks ? plan().groups() : List.of());
+    }
+
+    private ShrinkPlan plan() {
+        return new ShrinkPlan(context, options, segments, links, writer, droppedAt);
+    }
+
+    /** See {@link ShrinkPlan#excessBytes}. */
+    public long excessBytes() {
+        return plan().excessBytes();
+    }
+
+    /** Whether a checkpoint after {@link #requestShrink} has space to free. */
+    public boolean canShrink() {
+        return !obsolete.isEmpty()
+                || segments.all().stream().anyMatch(segment -> segment.needless && isEmpty(segment))
+                || plan().isDue();
+    }
+
+    /** Has the next checkpoint follow a {@link ShrinkPlan}, if that is due then. */
+    public void requestShrink() {
+        isShrinkRequested = true;
+        context.progress().markDirty();
+    }
+
+    private void endNewest(SegmentCheckpoint work) throws DiskFullException {
+        if (writer.listsOnly()) {
+            writer.flush();
+            Segment newest = Objects.requireNonNull(segments.newest());
+            work.replaced = segments.filesOf(newest);
+            reader.forget(newest);
+            writer.shrinkEmpty(newest);
+        } else {
+            startFresh();
+        }
+    }
+
+    private void startFresh() throws DiskFullException {
+        writer.flush();
+        writer.roll(totals.last() + 1);
+        writer.noteLast();
     }
 
     /** See {@link Segments#summaries}. */
@@ -108,9 +164,7 @@ public final class SegmentCapture {
             return;
         }
         if (newest.messages == 0 || newest.isMostlyDead() && full) {
-            writer.flush();
-            writer.roll(totals.last() + 1);
-            writer.noteLast();
+            startFresh();
         }
     }
 
@@ -153,10 +207,10 @@ public final class SegmentCapture {
         List<Segment> dead = new ArrayList<>();
         boolean oldest = true;
         for (Segment segment : segments.all()) {
-            boolean mayHoldLost = segment.damaged && !context.hasReplicas();
-            boolean needless = segment.messages == 0 && !mayHoldLost && (oldest || segment.needless);
+            boolean needless = isEmpty(segment) && (oldest || segment.needless);
             if (needless && segment.sealed && segment != segments.newest()) {
                 dead.add(segment);
+                droppedAt = context.progress().checkpointNumber();
                 obsolete.addAll(segments.filesOf(segment));
             } else {
                 oldest = false;
@@ -164,6 +218,11 @@ public final class SegmentCapture {
         }
         segments.removeAll(dead);
         dead.forEach(reader::forget);
+    }
+
+    private boolean isEmpty(Segment segment) {
+        boolean mayHoldLost = segment.damaged && !context.hasReplicas();
+        return segment.messages == 0 && !mayHoldLost;
     }
 
     /** Deletes these files with the next checkpoint. */
@@ -180,9 +239,9 @@ public final class SegmentCapture {
                 work.unindexed.add(segment);
             } else if (segment.sealed && !segment.indexed && segment.index != null && segment.listed != null) {
                 SegmentContents contents = SegmentContents.of(segment, segment.index, segment.listed);
-                work.indexFiles.add(new NewFile(
-                        context.files().index(segment.first, segment.generation),
-                        IndexFile.encode(context.asset(), contents)));
+                byte[] index = IndexFile.encode(context.asset(), contents);
+                segment.layout = IndexLayout.of(index);
+                work.indexFiles.add(new NewFile(context.files().index(segment.first, segment.generation), index));
                 work.indexed.add(segment);
             }
         }
@@ -190,7 +249,11 @@ public final class SegmentCapture {
 
     private void captureDeletions(SegmentCheckpoint work) {
         Segment newest = segments.newest();
-        if (newest == null || newest.sealed || writer.listed().isEmpty() && newest.deleted.count() == 0) {
+        if (newest == null || newest.sealed) {
+            return;
+        }
+        boolean mayBeOutdated = copied != 0 || work.shrinks;
+        if (writer.listed().isEmpty() && newest.deleted.count() == 0 && !mayBeOutdated) {
             return;
         }
         byte[] copy = DeletionsCopy.encode(context.asset(), newest, writer.listed());
@@ -230,26 +293,6 @@ public final class SegmentCapture {
         return removed;
     }
 
-    private void captureCompactions(SegmentCheckpoint work) {
-        NavigableMap<Long, Long> older = new TreeMap<>();
-        long latest = 0;
-        for (Segment segment : segments.all()) {
-            boolean again = segment.sealed && segment.messages == 0 && segment.stored == 0 && segment.triedAt <= latest;
-            boolean wanted = Compaction.isWorthwhile(segment) || again && !segment.damaged;
-            if (wanted
-                    && segment != segments.newest()
-                    && !work.erasures.containsKey(segment)
-                    && work.compactions.size() < compactionsMax) {
-                segment.triedAt = context.progress().checkpointNumber();
-                segment.pinned = true;
-                work.compactions.add(
-                        new Compaction(context, segment, context.progress().checkpointNumber(), new TreeMap<>(older)));
-            }
-            older.put(segment.first, segment.compactedAt);
-            latest = Math.max(latest, segment.compactedAt);
-        }
-    }
-
     /** The segments that the checkpoint file references. */
     public List<SegmentEntry> entries(SegmentCheckpoint work) {
         List<SegmentEntry> entries = new ArrayList<>();
@@ -261,7 +304,9 @@ public final class SegmentCapture {
         return entries;
     }
 
-    public void done(SegmentCheckpoint work) {
+    /** Returns whether all its compactions have succeeded, so that another checkpoint would not just repeat it. */
+    public boolean done(SegmentCheckpoint work) {
+        forget(work.replaced);
 
         if (!work.compactions.isEmpty() || !work.unindexed.isEmpty()) {
             context.progress().markDirty();
@@ -287,6 +332,12 @@ public final class SegmentCapture {
                                     + ", because there is no space to rewrite their files. Free some space, and the erasure continues");
         }
         wasErasurePostponed = work.isErasurePostponed;
+        boolean hasSucceeded =
+                !work.isErasurePostponed && work.compactions.stream().allMatch(Compaction::hasSucceeded);
+        if (hasSucceeded && work.leftBytes >= (long) options.compactionsMax() * options.segmentBytes()) {
+            context.log().requestCheckpoint(); // or the compactions would fall behind without a bound
+        }
+        return hasSucceeded;
     }
 
     private void closeRewritten(SegmentCheckpoint work) {
@@ -297,7 +348,7 @@ public final class SegmentCapture {
 
     private void install(Compaction compaction) {
         Segment segment = compaction.segment;
-        segment.pinned = false;
+        compaction.segments.forEach(each -> each.pinned = false);
         if (compaction.problem != null) {
             segment.damaged = true;
             context.damage().report(compaction.problem);
@@ -308,18 +359,32 @@ public final class SegmentCapture {
                 removal.lose(segment, sequence, "damaged");
             }
         }
-        SegmentContents contents = compaction.result;
-        if (segment.isMostlyDead() && (compaction.nothingLeft || contents != null)) {
-            replacedBytes += segment.storedBytes;
-            context.progress().markDirty(); // only another checkpoint deletes the old file, and compacts further ones
+        if (compaction.hasSucceeded()) {
+            replaceFiles(compaction);
         }
-        if (compaction.nothingLeft) {
-            segment.needless = true;
-        } else if (contents != null) {
-            obsolete.addAll(segments.filesOf(segment));
-            reader.forget(segment);
-            segments.replaceFile(segment, contents, compaction.number());
-            segment.indexed = true;
+    }
+
+    /** Only another checkpoint deletes the old files. */
+    private void replaceFiles(Compaction compaction) {
+        SegmentContents contents = compaction.result;
+        for (Segment segment : compaction.segments) {
+            replacedBytes += segment.isMostlyDead() ? segment.storedBytes : 0;
+            segment.triedAt = compaction.number();
+            segment.needless = contents == null;
+            if (contents != null) {
+                obsolete.addAll(segments.filesOf(segment));
+                reader.forget(segment);
+            }
+        }
+        if (contents != null) {
+            Segment first = compaction.segments.get(0);
+            List<Segment> merged = compaction.segments.subList(1, compaction.segments.size());
+            merged.forEach(first::absorb);
+            segments.removeAll(merged);
+            segments.replaceFile(first, contents, compaction.number());
+            first.indexed = true;
+            first.listed = null;
+            first.layout = compaction.layout;
         }
     }
 
@@ -328,7 +393,8 @@ public final class SegmentCapture {
             segment.pinned = false;
             segment.unforced = true;
         });
-        work.compactions.forEach(compaction -> compaction.segment.pinned = false);
+        work.compactions.forEach(compaction -> compaction.segments.forEach(each -> each.pinned = false));
+        forget(work.replaced);
         work.erasures.keySet().forEach(segment -> segment.pinned = false);
         removal.giveBack(work.takenErasures);
         links.giveBack(work.unforcedBlobs);

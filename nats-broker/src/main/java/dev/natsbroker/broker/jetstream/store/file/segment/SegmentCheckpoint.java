@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,15 @@ public final class SegmentCheckpoint {
 
     SequenceSet takenErasures = new SequenceSet();
     final List<Compaction> compactions = new ArrayList<>();
+
+    /** Whether it follows a {@link ShrinkPlan}. */
+    boolean shrinks;
+
+    /** What the compactions would free that are left to later checkpoints. */
+    long leftBytes;
+
+    /** The files of a newest segment that it replaces. The next checkpoint deletes them, as after a compaction. */
+    List<Path> replaced = List.of();
 
     /** Syncs the segments that were written to, and writes index files; returns whether their directory needs a sync. */
     public boolean write(Disk disk) throws IOException {

@@ -24,6 +24,9 @@ public final class SegmentWriter {
     /** A longer gap starts a new segment instead of adding empty index entries. */
     static final int GAP_MAX = 1024;
 
+    /** The length of a segment without messages, apart from the ranges that it lists. */
+    static final int EMPTY_LENGTH_MAX = SegmentHeader.SIZE + 2 * RecordCodec.HEADER;
+
     /** The maximum number of buffered ranges of deleted sequences. */
     private static final int RANGES_MAX = 1 << 14;
 
@@ -255,6 +258,33 @@ public final class SegmentWriter {
         noteLast();
         appendDeletes();
         context.progress().markDirty();
+    }
+
+    /** Whether the newest segment begins after the last sequence. It cannot be sealed, because its successor would have the same name. */
+    boolean listsOnly() {
+        Segment newest = segments.newest();
+        return newest != null && newest.first > totals.last();
+    }
+
+    /** The deletions that the newest segment lists, without those whose messages are in no file any more. */
+    SequenceRanges neededDeletions() {
+        SequenceRanges needed = new SequenceRanges();
+        listed.forEach((from, to) -> {
+            for (int i = segments.numberOf(from); i < segments.size() && segments.get(i).first <= to; i++) {
+                if (segments.get(i).stored > segments.get(i).messages || segments.get(i).damaged) {
+                    needed.add(from, to);
+                    return;
+                }
+            }
+        });
+        needed.normalize();
+        return needed;
+    }
+
+    /** Like {@link #replaceEmpty}, with only the {@link #neededDeletions}. */
+    void shrinkEmpty(Segment newest) {
+        listed = neededDeletions();
+        replaceEmpty(newest);
     }
 
     private void begin(long firstSequence, int generation) {

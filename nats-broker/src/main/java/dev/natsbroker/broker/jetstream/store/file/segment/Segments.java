@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The segments of a stream in the order of their sequences, with the files and indexes that are open. Owned by the stream's lane. */
@@ -85,7 +86,8 @@ public final class Segments {
     /** Switches a segment to another generation of its file, which omits what was deleted at checkpoint {@code compactedAt}. */
     void replaceFile(Segment segment, SegmentContents contents, long compactedAt) {
         release(segment);
-        segment.blobs = List.of();
+        segment.blobs = Map.of();
+        segment.layout = IndexLayout.UNKNOWN;
         segment.generation = contents.generation();
         segment.compactedAt = compactedAt;
         segment.last = contents.last();

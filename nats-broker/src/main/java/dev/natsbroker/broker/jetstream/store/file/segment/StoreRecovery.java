@@ -80,6 +80,7 @@ public final class StoreRecovery {
                 load(entries.get(i), i);
             }
         }
+        messages.segments().all().forEach(this::measure);
         messages.links().endLoading(Math.max(messages.totals().last(), lastLoaded()));
         leftovers.removeUnlinked(messages.segments(), messages.links(), isAnyShort && !context.hasReplicas());
         finish();
@@ -87,6 +88,13 @@ public final class StoreRecovery {
         losses.forgetReplaced();
         if (found.messages().contains(context.files().postponedErasure())) {
             messages.removal().eraseRemoved(1, messages.totals().last());
+        }
+    }
+
+    private void measure(Segment segment) {
+        highestNumber = Math.max(highestNumber, segment.compactedAt);
+        if (segment.indexed) {
+            segment.layout = IndexLayout.readIfPossible(disk, context.files().index(segment.first, segment.generation));
         }
     }
 
@@ -112,7 +120,7 @@ public final class StoreRecovery {
         }
     }
 
-    /** The segments in the directory, each in its highest generation. */
+    /** The segments in the directory, each in its highest generation, without those that a compaction has merged into an earlier one. */
     private List<SegmentEntry> entriesOfFiles() throws IOException {
         TreeMap<Long, Integer> found = new TreeMap<>();
         for (Path path : disk.list(context.files().messages())) {
@@ -122,9 +130,25 @@ public final class StoreRecovery {
             }
         }
         List<SegmentEntry> entries = new ArrayList<>();
-        found.forEach((first, generation) ->
-                entries.add(new SegmentEntry(first, first - 1, 0, generation, Integer.MAX_VALUE, true, false)));
+        long covered = 0;
+        for (Map.Entry<Long, Integer> each : found.entrySet()) {
+            Segment segment = new Segment(each.getKey(), each.getValue());
+            if (segment.first <= covered) {
+                messages.capture().forget(messages.segments().filesOf(segment));
+            } else {
+                entries.add(new SegmentEntry(
+                        segment.first, segment.last, 0, segment.generation, Integer.MAX_VALUE, true, false));
+                covered = segment.generation == 0 ? 0 : lastMessageOf(segment);
+            }
+        }
         return entries;
+    }
+
+    private long lastMessageOf(Segment segment) throws IOException {
+        ContentsCollector collector = new ContentsCollector(segment.first);
+        SegmentScan.read(disk, messages.segments().path(segment), Integer.MAX_VALUE)
+                .forEach(collector, false);
+        return segment.first + collector.contents(segment.generation, 0).entries() - 1;
     }
 
     /** The deletions of a summary are applied even if it is not used: the segments that list them may not be read. */

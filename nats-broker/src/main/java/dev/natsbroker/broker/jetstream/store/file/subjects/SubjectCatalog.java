@@ -380,6 +380,18 @@ public final class SubjectCatalog {
         spilled.map.supersede(checkpoint, isOnDisk(), obsolete);
     }
 
+    /** Begins to free the space of removed subjects, if that is much. */
+    public void shrink() {
+        if (isOnDisk()) {
+            spilled.map.shrinkTo(spilled.size());
+        }
+    }
+
+    /** Whether the next checkpoint deletes files. */
+    public boolean hasObsoleteFiles() {
+        return spilled.map.hasObsoleteFiles();
+    }
+
     /** Installs finished background work, and frees the cached pages of an idle stream. To be called every few seconds. */
     public void maintain(boolean isIdle) {
         try {
