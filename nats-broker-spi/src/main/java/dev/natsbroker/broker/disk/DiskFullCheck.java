@@ -3,6 +3,7 @@ package dev.natsbroker.broker.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,12 +68,20 @@ final class DiskFullCheck {
 
     /** Whether {@code text} is the system's message for a full disk, in any locale. */
     static boolean tells(String text) {
-        String lower = text.toLowerCase(Locale.ROOT);
-        return TEXT_OF_SYSTEM.filter(text::contains).isPresent()
-                || KNOWN.stream().anyMatch(lower::contains);
+        return TEXT_OF_SYSTEM.filter(text::contains).isPresent() || isKnown(text);
     }
 
-    private static String textOf(IOException failure) {
+    private static boolean isKnown(String text) {
+        return KNOWN.stream().anyMatch(text.toLowerCase(Locale.ROOT)::contains);
+    }
+
+    /** Whether the system says that the device is full, and not that a quota is reached or anything else. */
+    static boolean tellsOfDevice(IOException failure) {
+        String text = textOf(failure);
+        return tells(text) && !text.toLowerCase(Locale.ROOT).contains("quota");
+    }
+
+    static String textOf(IOException failure) {
         String reason = failure instanceof FileSystemException e ? e.getReason() : failure.getMessage();
         return String.valueOf(reason);
     }
@@ -82,26 +91,28 @@ final class DiskFullCheck {
         return failure.getClass() != IOException.class && failure.getClass() != FileSystemException.class;
     }
 
-    /** Whether a new file beside {@code path} can be opened, but not filled: on a broken or read-only disk it is the other way round. */
+    /** Whether a new file beside {@code path} can be opened, but has no space. */
     private static boolean refusesMore(Path path) {
         Path trial = path.resolveSibling(".trial-" + Long.toHexString(System.nanoTime()));
         try (FileChannel file = FileChannel.open(
                 trial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            return !canWrite(file);
+            return lacksSpace(
+                    file, TEXT_OF_SYSTEM.filter(text -> !isKnown(text)).isPresent());
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static boolean canWrite(FileChannel file) {
+    /** @param isLocalized whether the text for a quota is unknown, so that any error may be that; the reports then quote it */
+    static boolean lacksSpace(WritableByteChannel file, boolean isLocalized) {
         try {
             ByteBuffer bytes = ByteBuffer.allocate(TRIAL_BYTES);
             while (bytes.hasRemaining()) {
                 file.write(bytes);
             }
-            return true;
-        } catch (IOException e) {
             return false;
+        } catch (IOException e) {
+            return isLocalized || tells(textOf(e));
         }
     }
 }

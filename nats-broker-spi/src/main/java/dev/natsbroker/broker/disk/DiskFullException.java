@@ -8,6 +8,12 @@ public final class DiskFullException extends IOException {
 
     /** Creates the exception with a message that names what could not be written. */
     public DiskFullException(String message, Throwable cause) {
-        super(message, cause);
+        super(cause instanceof IOException error ? message + " (" + DiskFullCheck.textOf(error) + ")" : message, cause);
+    }
+
+    /** Whether "the disk is full" says it all. If not, as with a quota, the operator needs the system's error. */
+    public boolean isDeviceFull() {
+        Throwable cause = getCause() instanceof LostWritesException lost ? lost.getCause() : getCause();
+        return !(cause instanceof IOException error) || DiskFullCheck.tellsOfDevice(error);
     }
 }

@@ -52,6 +52,8 @@ public final class SimulatedDisk implements Disk {
     private @Nullable SimulatedDisk image;
     private Runnable observer = () -> {};
 
+    private volatile String noSpaceText = "No space left on device";
+
     /** An empty disk; {@code seed} decides what crashes leave. */
     public SimulatedDisk(long seed) {
         this(new Random(seed), new SimulatedNames());
@@ -161,6 +163,11 @@ public final class SimulatedDisk implements Disk {
     /** Lets the disk be full from the {@code more + 1st} operation on that changes something: it has what it held then, and no more. */
     public void fillAfter(long more) {
         locked(() -> fullAfter = operations + more);
+    }
+
+    /** From now on, a write beyond the capacity fails as it does beyond a quota. */
+    public void reportQuota() {
+        noSpaceText = "Disk quota exceeded";
     }
 
     /** Whether the moment of {@link #fillAfter} has passed. */
@@ -499,7 +506,7 @@ public final class SimulatedDisk implements Disk {
                 }
                 usedBytes += bytesOf(file.size()) - before;
                 if (source.hasRemaining()) { // no moment for a kill: whoever writes puts that right first
-                    throw new DiskFullException("No space to write " + path, new IOException("Simulated full disk"));
+                    throw new DiskFullException("No space to write " + path, new IOException(noSpaceText));
                 }
                 changed("write " + path);
                 return length;

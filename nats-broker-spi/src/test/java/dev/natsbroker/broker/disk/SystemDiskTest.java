@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -162,5 +165,24 @@ class SystemDiskTest {
 
         assertThat(DiskFullCheck.isCauseOf(broken, directory.resolve("file"))).isFalse();
         assertThat(DiskFullCheck.tells("Disk quota exceeded")).isTrue();
+    }
+
+    @Test
+    void shouldNotTakeADiskWhoseWritesAllFailForFull() {
+        assertThat(DiskFullCheck.lacksSpace(failingWith("Input/output error"), false))
+                .isFalse();
+        assertThat(DiskFullCheck.lacksSpace(failingWith("Read-only file system"), false))
+                .isFalse();
+        assertThat(DiskFullCheck.lacksSpace(failingWith("No space left on device"), false))
+                .isTrue();
+    }
+
+    private static WritableByteChannel failingWith(String error) {
+        return Channels.newChannel(new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                throw new IOException(error);
+            }
+        });
     }
 }

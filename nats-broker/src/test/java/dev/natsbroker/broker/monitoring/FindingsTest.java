@@ -215,6 +215,21 @@ class FindingsTest {
     }
 
     @Test
+    void shouldNameAQuotaThatIsExceeded() {
+        SimulatedDisk disk = restartOnSimulatedDisk();
+        stream("S", "");
+        disk.reportQuota();
+        disk.capacity(0);
+
+        client.send("PUB S 900000\r\n" + "x".repeat(900_000) + "\r\n");
+
+        Await.until("the refusal", () -> kindsOf(broker.json("/findingsz")).contains("problem disk_space"));
+        assertThat(broker.json("/findingsz").toString())
+                .contains("Disk quota exceeded")
+                .doesNotContain("is full");
+    }
+
+    @Test
     void shouldFindAFailedWrite() {
         SimulatedDisk disk = restartOnSimulatedDisk();
         stream("S", "");

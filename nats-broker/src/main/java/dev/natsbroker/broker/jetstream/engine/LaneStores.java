@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.ProducerSupport;
@@ -164,8 +165,7 @@ final class LaneStores implements StreamStores {
         StreamConfig config = definition.config();
         LaneLog log = lane.local();
         if (!log.takesStreams()) {
-            throw JetStreamError.STREAM_STORE_FAILED.toException(
-                    "the store has failed and rejects every change until it is recovered: see the server's log");
+            throw new JetStreamException(FailureText.storeFailed(log.commands().writeError()));
         }
         try {
             root.makeAccount(account);

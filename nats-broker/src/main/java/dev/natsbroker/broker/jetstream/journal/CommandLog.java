@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.journal;
 
+import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,12 @@ public interface CommandLog {
     }
 
     /** Notifies the log that the stores beside it have no space, so that it releases what it can. */
-    default void lackSpace() {}
+    default void lackSpace(DiskFullException cause) {}
+
+    /** Why the log {@linkplain #hasFailed has failed} or {@linkplain #isFull is full}; null if that is unknown, or the device is simply full. */
+    default @Nullable Throwable writeError() {
+        return null;
+    }
 
     /**
      * Notifies the log that the entries so far may hold a message that must not stay in any file. It soon checkpoints its assets, and then deletes

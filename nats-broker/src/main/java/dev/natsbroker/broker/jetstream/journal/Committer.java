@@ -81,6 +81,7 @@ final class Committer {
                 place(hasSyncInterval());
             }
         } catch (DiskFullException e) {
+            setup.reserve().refused(e);
             fullDisk.journalLacksSpace();
         } catch (IOException e) {
             throw status.failWith("write", e);
@@ -194,9 +195,9 @@ final class Committer {
         becomeDurable(position);
     }
 
-    /** Whether the pending entries found no space. Nothing is written until a checkpoint has replaced them. */
+    /** Whether the pending entries found no space. Nothing is written until a checkpoint has replaced them: it would take the reserve. */
     private boolean isBlocked() {
-        return space.isJournalFull() || checkpointer.replacesJournal();
+        return space.isJournalFull() || group.lacksSpace() || checkpointer.replacesJournal();
     }
 
     /** Syncs the remaining entries, immediately if a client waits for them. A running sync calls this again when it finishes. */
@@ -244,6 +245,7 @@ final class Committer {
         try {
             place(writeNow);
         } catch (DiskFullException e) {
+            setup.reserve().refused(e);
             fullDisk.journalLacksSpace();
         } catch (IOException e) {
             status.fail("write", e);

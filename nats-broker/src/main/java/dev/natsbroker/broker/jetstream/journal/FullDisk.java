@@ -26,6 +26,9 @@ final class FullDisk {
     /** Whether the last one found no space either, so that the next waits for the retry. */
     private boolean replacementFailed;
 
+    /** How many have failed in a row. The first may only have been ahead of another lane that frees space. */
+    private int failedReplacements;
+
     /** @param checkpoint commits, and begins an ordinary checkpoint */
     FullDisk(
             JournalSetup setup,
@@ -119,6 +122,11 @@ final class FullDisk {
     void checkpointDone(boolean success) {
         hurried &= !success; // one that found no space is not repeated at once
         replacementFailed = !success && !checkpointer.isWorthRepeating();
+        if (success) {
+            failedReplacements = 0;
+        } else if (replacementFailed && space.isJournalFull() && ++failedReplacements > 1) {
+            setup.listener().stalled();
+        }
         if (!status.isActive() || success && !space.isFull()) {
             return;
         }

@@ -69,7 +69,14 @@ final class GroupCommit {
 
     /** The statistics of the syncs. */
     JournalFigures figures(long waitingBytes, boolean overloaded, boolean full) {
-        return new JournalFigures(syncs, syncNanos, longestSyncNanos, waitingBytes, overloaded, full);
+        return new JournalFigures(
+                syncs,
+                syncNanos,
+                longestSyncNanos,
+                waitingBytes,
+                overloaded,
+                full,
+                full ? setup.reserve().writeError() : null);
     }
 
     /** Whether a sync is in progress. */
@@ -177,6 +184,7 @@ final class GroupCommit {
                 blocksWritten++;
             }
         } catch (DiskFullException e) {
+            setup.reserve().refused(e);
             reached = writing.get(blocksWritten).position();
         }
     }

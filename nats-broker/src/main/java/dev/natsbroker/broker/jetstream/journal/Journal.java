@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -145,7 +146,15 @@ public final class Journal implements SharedLog {
     }
 
     @Override
-    public void lackSpace() {
+    public @Nullable Throwable writeError() {
+        return status.hasFailed() || !isFull()
+                ? status.failure()
+                : setup.reserve().writeError();
+    }
+
+    @Override
+    public void lackSpace(DiskFullException cause) {
+        setup.reserve().refused(cause);
         space.storesLackSpace();
     }
 
@@ -275,6 +284,7 @@ public final class Journal implements SharedLog {
     }
 
     private void onPreallocationRejected() {
+        space.report();
         fullDisk.retryLater();
     }
 

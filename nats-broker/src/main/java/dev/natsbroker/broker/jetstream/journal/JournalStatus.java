@@ -23,6 +23,11 @@ final class JournalStatus {
         return failure != null;
     }
 
+    @Nullable
+    JournalFailedException failure() {
+        return failure;
+    }
+
     /** Stays true when the journal is closed. */
     boolean isClosing() {
         return isClosing;

@@ -22,6 +22,9 @@ public interface LogListener {
         return false;
     }
 
+    /** The pending entries have no space, not even in a checkpoint. They become durable when there is some. Repeated until then. */
+    default void stalled() {}
+
     /** The disk has become full, so that messages are rejected, or has space again. */
     default void full(boolean full) {}
 }

@@ -62,18 +62,25 @@ final class Preallocation {
     }
 
     private void write(JournalFile file) {
+        if (setup.reserve().isMissing()) { // its space is for checkpoints, also if another lane has released it
+            setup.lane().execute(() -> rejected(file));
+            return;
+        }
         try {
             file.writeZeros(zeros);
             setup.lane().execute(() -> written(file));
         } catch (DiskFullException e) {
-            setup.lane().execute(() -> {
-                file.zerosDone(false);
-                refused = true;
-                onRejected.run();
-            });
+            setup.reserve().refused(e);
+            setup.lane().execute(() -> rejected(file));
         } catch (Throwable e) {
             status.failFromSync("write", e);
         }
+    }
+
+    private void rejected(JournalFile file) {
+        file.zerosDone(false);
+        refused = true;
+        onRejected.run();
     }
 
     private void written(JournalFile file) {

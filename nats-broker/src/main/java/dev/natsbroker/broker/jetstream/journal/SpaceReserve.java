@@ -2,12 +2,14 @@ package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.SideBySide;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file that only reserves disk space. When the disk is full it is deleted, so that a checkpoint can be written, which frees the space of
@@ -26,6 +28,7 @@ public final class SpaceReserve {
     private final long bytes;
     private final ReentrantLock turn = new ReentrantLock();
     private volatile boolean missing;
+    private volatile @Nullable IOException writeError;
 
     /** Whether a lane has announced the deletion, and it has not happened yet. */
     private volatile boolean isDeletionDue;
@@ -40,6 +43,17 @@ public final class SpaceReserve {
     /** Whether it was deleted, and there has been no space for it since. */
     public boolean isMissing() {
         return missing;
+    }
+
+    /** Records why a write of any lane has been refused. */
+    void refused(IOException cause) {
+        writeError = cause instanceof DiskFullException full && full.isDeviceFull() ? null : cause;
+    }
+
+    /** The latest such cause; null if the device was full. */
+    @Nullable
+    IOException writeError() {
+        return writeError;
     }
 
     /** Marks the file as about to be deleted; returns whether it exists. */
@@ -94,6 +108,7 @@ public final class SpaceReserve {
                 missing = false;
             }
         } catch (IOException e) {
+            refused(e);
             missing = true;
             deleteRest();
         } finally {

@@ -49,7 +49,8 @@ final class SpaceStatus {
         report();
     }
 
-    private void report() {
+    /** Tells the listener if the disk has become full, or has space again. */
+    void report() {
         if (reportedFull != isFull()) {
             reportedFull = !reportedFull;
             listener.full(reportedFull);

@@ -22,6 +22,21 @@ public final class FailureText {
         return withoutPath(innermost instanceof FileSystemException named ? named.getReason() : innermost.getMessage());
     }
 
+    /** The error for a change of a store that has failed. */
+    public static ApiError storeFailed(@Nullable Throwable cause) {
+        return JetStreamError.STREAM_STORE_FAILED.with(
+                "the store has failed and rejects every change until it is recovered: "
+                        + (cause == null ? "see the server's log" : of(cause)));
+    }
+
+    /** The error for a message without space; {@code cause} is null if the disk is simply full. */
+    public static ApiError noSpace(@Nullable Throwable cause) {
+        ApiError plain = JetStreamError.INSUFFICIENT_RESOURCES.toError();
+        return cause == null
+                ? plain
+                : new ApiError(plain.code(), plain.errCode(), plain.description() + ": " + of(cause));
+    }
+
     private static String withoutPath(@Nullable String text) {
         return text == null || text.contains("/") && !text.equals("Input/output error") || text.contains("\\")
                 ? "see the server's log"

@@ -182,4 +182,9 @@ public interface ReadableStore {
 
     /** Whether the store currently rejects writes because the disk is full. */
     boolean isFull();
+
+    /** Why the store rejects writes; null if it does not, if that is unknown, or if the device is simply full. */
+    default @Nullable Throwable writeError() {
+        return null;
+    }
 }

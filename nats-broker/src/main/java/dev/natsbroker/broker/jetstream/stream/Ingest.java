@@ -171,7 +171,7 @@ final class Ingest implements Intake {
                 store.skipTo(target.sequence, target.timeNanos);
             }
         } catch (StoreFullException e) {
-            reject(JetStreamError.INSUFFICIENT_RESOURCES.toError(), message);
+            reject(commit.noSpace(), message);
             return 0;
         }
         return target.sequence;

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
@@ -72,7 +73,9 @@ final class JetStreamChecks {
                         + " If the server has created that directory anew, move the new one aside first."
                         + " If files of the store were deleted or replaced, restart it, and restore what it then lacks from a backup.");
         new StorageChecks(inspection)
-                .server(engine, !JetStreamProblems.fullDisk(lanes).isEmpty());
+                .server(
+                        engine,
+                        lanes.stream().map(LaneFigures::journal).reduce(JournalFigures.NONE, JournalFigures::plus));
         ofStreams(
                 JetStreamProblems.unreadable(engine, (account, stream) -> true),
                 "Stop the server, replace the stream's directory by a backup or move it out of the store, and start the server."

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StorageWatch;
 import dev.natsbroker.broker.jetstream.engine.limits.StorageOutlook;
 import dev.natsbroker.broker.jetstream.engine.limits.Tier;
+import dev.natsbroker.broker.jetstream.journal.JournalFigures;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -18,12 +20,12 @@ record StorageChecks(Inspection inspection) {
     private static final long LITTLE_DISK_BYTES = 512L << 20;
     private static final double LITTLE_DISK_SHARE = 0.2;
 
-    /** @param isDiskFull whether a journal says so now, as for {@code /healthz}; the outlook follows a second later */
-    void server(JetStream engine, boolean isDiskFull) {
+    /** @param journals say whether the disk is full now, as for {@code /healthz}; the outlook follows a second later */
+    void server(JetStream engine, JournalFigures journals) {
         StorageWatch watch = engine.storageWatch();
         limit(watch.outlook(StorageOutlook.Kind.FILE), "file storage", "max_file_store");
         limit(watch.outlook(StorageOutlook.Kind.MEMORY), "memory storage", "max_memory_store");
-        disk(watch.outlook(StorageOutlook.Kind.DISK), isDiskFull);
+        disk(watch.outlook(StorageOutlook.Kind.DISK), journals);
     }
 
     private void limit(StorageOutlook outlook, String name, String option) {
@@ -34,16 +36,22 @@ record StorageChecks(Inspection inspection) {
     }
 
     /** Other files may fill the disk long before JetStream reaches its limit. */
-    private void disk(StorageOutlook outlook, boolean isFull) {
+    private void disk(StorageOutlook outlook, JournalFigures journals) {
         Affected disk =
                 inspection.server().called("The disk of " + inspection.view().serverName());
         String remedy = "Enlarge the disk, remove other files from it, or purge, limit or move the largest streams.";
         long free = outlook.limitBytes() - outlook.usedBytes();
         Quota quota = Quota.ofBytes("disk", outlook.usedBytes(), outlook.limitBytes());
-        if (isFull) {
-            inspection.addImpairment(disk.problem(FindingKind.DISK_SPACE, "is full")
+        if (journals.full()) {
+            Throwable error = journals.writeError();
+            inspection.addImpairment(disk.problem(
+                            FindingKind.DISK_SPACE,
+                            error == null ? "is full" : "refuses writes: " + FailureText.of(error))
                     .because("File streams refuse messages. They use " + Phrases.size(outlook.usedBytes()) + '.')
-                    .remedy(remedy)
+                    .remedy(
+                            error == null
+                                    ? remedy
+                                    : "If that is a quota, raise it, or purge the largest streams. Otherwise check the disk.")
                     .since(outlook.refusingSince()));
         } else if (free < Math.max(LITTLE_DISK_BYTES, LITTLE_DISK_SHARE * outlook.limitBytes())
                 || Quota.isLittle(outlook.timeLeft())) {

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
+import dev.natsbroker.broker.jetstream.journal.JournalFigures;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.monitoring.JetStreamView;
@@ -129,10 +131,17 @@ public final class JetStreamProblems {
      */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> fullDisk(Collection<LaneFigures> lanes) {
-        return lanes.stream().anyMatch(lane -> lane.journal().full())
+        JournalFigures journals =
+                lanes.stream().map(LaneFigures::journal).reduce(JournalFigures.NONE, JournalFigures::plus);
+        return journals.full()
                 ? List.of(JetStreamProblem.ofServer(
-                        "JetStream accepts no writes to file streams because the disk is full", ""))
+                        "JetStream accepts no writes to file streams because " + lackOfSpace(journals.writeError()),
+                        ""))
                 : List.of();
+    }
+
+    private static String lackOfSpace(@Nullable Throwable error) {
+        return error == null ? "the disk is full" : "the disk refuses them: " + FailureText.of(error);
     }
 
     /**
@@ -195,10 +204,14 @@ public final class JetStreamProblems {
     public static List<JetStreamProblem> unwritable(Map<StreamEntry, StreamFigures> figures) {
         List<JetStreamProblem> problems = new ArrayList<>();
         figures.forEach((entry, stream) -> {
+            Throwable error = stream.writeError();
             if (stream.failed()) {
-                problems.add(of(entry, "accepts no more writes because one has failed", "see the server's log"));
+                problems.add(of(
+                        entry,
+                        "accepts no more writes because one has failed",
+                        error == null ? "see the server's log" : FailureText.of(error)));
             } else if (stream.full()) {
-                problems.add(of(entry, "accepts no writes because the disk is full", ""));
+                problems.add(of(entry, "accepts no writes because " + lackOfSpace(error), ""));
             }
         });
         return problems;

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumers the number of consumers visible to clients
  * @param full whether the disk is full
  * @param failed whether a write has failed, so that the stream rejects further writes
+ * @param writeError see {@link StreamStore#writeError}
  * @param damage what could not be read, or null
  */
 public record StreamFigures(
@@ -21,6 +22,7 @@ public record StreamFigures(
         int consumers,
         boolean full,
         boolean failed,
+        @Nullable Throwable writeError,
         @Nullable StoreDamage damage) {
     /** Called on the stream's lane. */
     public static StreamFigures of(StreamConsumers consumers) {
@@ -33,6 +35,7 @@ public record StreamFigures(
                 consumers.count(),
                 store.isFull(),
                 store.hasFailed(),
+                store.writeError(),
                 store.damage());
     }
 }

@@ -14,10 +14,12 @@ public final class StoreProblems {
 
     /** Returns the failure with a message that says what is wrong, where, and what to do; unchanged if it already does. */
     public static IOException explain(IOException cause, Path root) {
-        if (cause instanceof DiskFullException) {
+        if (cause instanceof DiskFullException full) {
             return problem(
                     root,
-                    "the disk is full (" + cause.getMessage() + ")",
+                    full.isDeviceFull()
+                            ? "the disk is full (" + cause.getMessage() + ")"
+                            : String.valueOf(cause.getMessage()),
                     "free some space, a few megabytes are enough, and start again; nothing is lost",
                     cause);
         }

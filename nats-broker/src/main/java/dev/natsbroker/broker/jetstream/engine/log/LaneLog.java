@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine.log;
 
+import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
@@ -217,16 +218,27 @@ public final class LaneLog implements LogListener {
     @Override
     public void failed(JournalFailedException cause) {
         failure = cause.getMessage() + ": " + cause.getCause();
-        commits()
-                .fail(JetStreamError.STREAM_STORE_FAILED.with(
-                        "the store has failed and rejects every change until it is recovered: "
-                                + FailureText.of(cause)));
+        commits().fail(FailureText.storeFailed(cause));
         serverLog.fatal("JetStream: " + failure);
     }
 
     @Override
+    public void stalled() {
+        Throwable error = current.writeError();
+        commits()
+                .rejectPublishers(JetStreamError.STREAM_STORE_FAILED.with(
+                        (error == null ? "no space left on device" : FailureText.of(error))
+                                + ": the message is not on disk, but may still be stored when there is space"));
+    }
+
+    @Override
     public void full(boolean full) {
-        if (full) {
+        Throwable error = current.writeError();
+        if (full && error != null) {
+            serverLog.warn("JetStream: the disk of the store refuses writes: " + error.getMessage()
+                    + ". Streams reject messages until that ends. If it is a quota, raise it, or purge what is not needed (lane "
+                    + lane + ")");
+        } else if (full) {
             serverLog.warn(
                     "JetStream: the disk of the store is full: streams reject messages until there is space again. Purge or"
                             + " delete what is not needed, or make the disk larger (lane " + lane + ")");
@@ -272,10 +284,16 @@ public final class LaneLog implements LogListener {
         }
 
         @Override
-        public void lackSpace() {
+        public @Nullable Throwable writeError() {
+            SharedLog own = log;
+            return own == null ? null : own.writeError();
+        }
+
+        @Override
+        public void lackSpace(DiskFullException cause) {
             SharedLog own = log;
             if (own != null) {
-                own.lackSpace();
+                own.lackSpace(cause);
             }
         }
 

@@ -509,6 +509,11 @@ public final class FileStreamStore implements StreamStore {
     }
 
     @Override
+    public @Nullable Throwable writeError() {
+        return context.health().writeError();
+    }
+
+    @Override
     public boolean hasFailed() {
         return context.health().rejectsChanges();
     }

@@ -78,7 +78,7 @@ final class BatchCommit {
     void commit(AtomicBatch batch, IncomingMessage last) {
         ApiError rejection = check(batch);
         if (rejection == null && store.isFull()) {
-            rejection = JetStreamError.INSUFFICIENT_RESOURCES.toError();
+            rejection = commit.noSpace();
         }
         if (rejection != null) {
             commit.refused(rejection, last);
@@ -86,7 +86,7 @@ final class BatchCommit {
         }
         long sequence = store(batch);
         if (sequence == 0) {
-            commit.refused(JetStreamError.INSUFFICIENT_RESOURCES.toError(), last);
+            commit.refused(commit.noSpace(), last);
         } else {
             ingest.acknowledge(sequence, fields(batch.id, batch.messages.size()), last);
         }

@@ -4,6 +4,8 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.UnknownOutcomeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,6 +29,24 @@ public final class CommitQueue {
         @Override
         public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
             onFailure.accept(why);
+        }
+    }
+
+    /** Responds to a publisher, unless {@link #rejectPublishers} has done that. */
+    private record PublishAnswer(Runnable task, Consumer<ApiError> onFailure) implements Waiting {
+        @Override
+        public boolean durable(long sequence, byte[] reply, int offset, int length) {
+            if (length > 0) {
+                task.run();
+            }
+            return false;
+        }
+
+        @Override
+        public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
+            if (length > 0) {
+                onFailure.accept(why);
+            }
         }
     }
 
@@ -94,6 +114,15 @@ public final class CommitQueue {
             answer.run();
         } else {
             await(position, new Answer(answer, onFailure), 0, NO_REPLY, 0, 0);
+        }
+    }
+
+    /** The same for the response to a publisher at {@code reply}. */
+    void await(long position, byte[] reply, Runnable answer, Consumer<ApiError> onFailure) {
+        if (isDurable(position) || reply.length == 0) {
+            await(position, answer, onFailure);
+        } else {
+            await(position, new PublishAnswer(answer, onFailure), 0, reply, 0, reply.length);
         }
     }
 
@@ -237,6 +266,43 @@ public final class CommitQueue {
         if (failure == null) {
             failure = why;
             durableAtFailure = durablePosition;
+        }
+    }
+
+    /**
+     * Sends {@code why} to the publishers that wait, because nobody knows how long that would last. Their entries stay, without a reply subject,
+     * since the messages may yet become durable. Called between changes.
+     */
+    public void rejectPublishers(ApiError why) {
+        byte[] subjects = Arrays.copyOfRange(replies, repliesStart, repliesEnd);
+        repliesStart = repliesEnd;
+        Iterator<Waiting> waiters = List.copyOf(waiting).iterator();
+        int entries = count;
+        int entry = 0;
+        int offset = 0;
+        while (entry < entries) {
+            Waiting waiter = waiters.next();
+            do {
+                int slot = slotOf(entry);
+                int length = replyLengths[slot];
+                replyLengths[slot] = 0;
+                if (length > 0) {
+                    reject(waiter, why, sequences[slot], subjects, offset, length);
+                }
+                offset += length;
+            } while (++entry < entries && sharesWaiter[slotOf(entry)]);
+        }
+    }
+
+    private int slotOf(int entry) {
+        return (head + entry) & (positions.length - 1);
+    }
+
+    private void reject(Waiting waiter, ApiError why, long sequence, byte[] reply, int offset, int length) {
+        try {
+            waiter.failed(why, sequence, reply, offset, length);
+        } catch (RuntimeException | Error e) {
+            onFailure.accept(e);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -25,8 +26,6 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     public static final String DUPLICATE_FIELD = PublishAcks.DUPLICATE_FIELD;
 
     private static final Consumer<ApiError> NOTHING = why -> {};
-    private static final ApiError FAILED = JetStreamError.STREAM_STORE_FAILED.with(
-            "the store has failed and rejects every change until it is recovered: see the server's log");
 
     @SuppressWarnings("ArrayRecordComponent") // these records are never compared
     private record InDoubt(long sequence, boolean isOrdered, byte[] reply, ApiError why) {}
@@ -152,9 +151,14 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
             refusedAtOnce(error, reply, offset, length);
         } else {
             byte[] copy = Arrays.copyOfRange(reply, offset, offset + length);
-            whenDurable(
+            answerWhenDurable(
                     () -> acks.refused(error, copy, 0, copy.length),
-                    why -> acks.refused(context.host().isReplicated() ? why : error, copy, 0, copy.length));
+                    copy,
+                    why -> acks.refused(
+                            context.host().isReplicated() || queue.failure() == null ? why : error,
+                            copy,
+                            0,
+                            copy.length));
         }
     }
 
@@ -237,7 +241,15 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     private void answerWhenDurable(Runnable answer, byte[] reply) {
-        whenDurable(answer, why -> acks.refused(why, reply, 0, reply.length));
+        answerWhenDurable(answer, reply, why -> acks.refused(why, reply, 0, reply.length));
+    }
+
+    private void answerWhenDurable(Runnable answer, byte[] reply, Consumer<ApiError> onFailure) {
+        if (memory) {
+            answer.run();
+        } else {
+            queue.await(store.position(), reply, answer, onFailure);
+        }
     }
 
     /** Returns a future that completes with {@code value} once everything that was done so far is durable; it fails if the store fails. */
@@ -248,7 +260,12 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     /** The error for requests after the store has failed. */
     public ApiError failure() {
         ApiError known = queue.failure();
-        return known == null ? FAILED : known;
+        return known == null ? FailureText.storeFailed(store.writeError()) : known;
+    }
+
+    /** The error for a message that has found no space. */
+    public ApiError noSpace() {
+        return FailureText.noSpace(store.writeError());
     }
 
     private boolean isSettled() {
@@ -354,7 +371,9 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private final class Duplicates implements CommitQueue.Waiting {
         @Override
         public boolean durable(long original, byte[] reply, int offset, int length) {
-            acks.duplicate(original, reply, offset, length);
+            if (length > 0) {
+                acks.duplicate(original, reply, offset, length);
+            }
             return false;
         }
 

@@ -233,11 +233,17 @@ public final class SegmentCapture {
         }
     }
 
+    /** On a full disk they wait: one can be larger than the reserve, and publishes may depend on this checkpoint. */
     private void captureIndexes(SegmentCheckpoint work) {
+        boolean hasSpace = !context.log().isFull();
         for (Segment segment : segments.all()) {
             if (segment.awaitsCheckpoint) {
                 work.unindexed.add(segment);
-            } else if (segment.sealed && !segment.indexed && segment.index != null && segment.listed != null) {
+            } else if (hasSpace
+                    && segment.sealed
+                    && !segment.indexed
+                    && segment.index != null
+                    && segment.listed != null) {
                 SegmentContents contents = SegmentContents.of(segment, segment.index, segment.listed);
                 byte[] index = IndexFile.encode(context.asset(), contents);
                 segment.layout = IndexLayout.of(index);

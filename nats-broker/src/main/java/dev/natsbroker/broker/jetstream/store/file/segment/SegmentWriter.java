@@ -191,7 +191,7 @@ public final class SegmentWriter {
             put(newest, tail.end() + recordLength);
         } catch (DiskFullException e) {
             full = true;
-            context.log().lackSpace();
+            context.log().lackSpace(e);
             cutOff(newest);
             throw noSpace(e);
         } catch (IOException e) {
@@ -423,7 +423,7 @@ public final class SegmentWriter {
             write(newest, end, reader.replacement(kept)); // first of all: there may be no memory for it
         } catch (DiskFullException e) {
             full = true;
-            context.log().lackSpace();
+            context.log().lackSpace(e);
             throw e;
         } catch (IOException e) {
             throw context.health().failWith(e);

@@ -126,7 +126,11 @@ public final class StoreRecovery {
         for (Path path : disk.list(context.files().messages())) {
             SegmentName name = StreamFiles.segmentName(path);
             if (name != null) {
+                Integer other = found.get(name.first());
                 found.merge(name.first(), name.generation(), Math::max);
+                if (other != null) { // it would bring deleted messages back once the later generation is dropped
+                    forget(new Segment(name.first(), Math.min(other, name.generation())));
+                }
             }
         }
         List<SegmentEntry> entries = new ArrayList<>();
@@ -134,7 +138,7 @@ public final class StoreRecovery {
         for (Map.Entry<Long, Integer> each : found.entrySet()) {
             Segment segment = new Segment(each.getKey(), each.getValue());
             if (segment.first <= covered) {
-                messages.capture().forget(messages.segments().filesOf(segment));
+                forget(segment);
             } else {
                 entries.add(new SegmentEntry(
                         segment.first, segment.last, 0, segment.generation, Integer.MAX_VALUE, true, false));
@@ -142,6 +146,10 @@ public final class StoreRecovery {
             }
         }
         return entries;
+    }
+
+    private void forget(Segment replaced) {
+        messages.capture().forget(messages.segments().filesOf(replaced));
     }
 
     private long lastMessageOf(Segment segment) throws IOException {

@@ -52,6 +52,12 @@ public final class StoreHealth {
         return failure != null;
     }
 
+    /** Why the store has failed, or else why its log rejects writes, or null. Called on the lane. */
+    public @Nullable Throwable writeError() {
+        Throwable cause = failure;
+        return cause != null ? cause : log.writeError();
+    }
+
     /** Whether the store or its log has failed. */
     public boolean rejectsChanges() {
         return hasFailed() || log.hasFailed();
