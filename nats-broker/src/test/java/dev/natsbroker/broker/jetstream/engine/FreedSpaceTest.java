@@ -164,6 +164,20 @@ class FreedSpaceTest {
     }
 
     @Test
+    void shouldCompactAgainAfterAFailedWrite() throws IOException {
+        start();
+        create("A", ",'max_msgs':1");
+        publish("A.a", 500, 1000);
+        disk.failWrites(path -> path.toString().endsWith(".seg.tmp"));
+        rest(30);
+        disk.failWrites(path -> false);
+
+        assertThat(server.log).anyMatch(line -> line.contains("Simulated failure to write"));
+        assertThat(stores().get(0).damage()).isNull();
+        server.troubles.clear();
+    }
+
+    @Test
     void shouldFreeWhatIsAcknowledged() throws IOException {
         start();
         create("A", ",'retention':'workqueue'");

@@ -65,6 +65,9 @@ final class Compaction {
     /** The failure, or null. */
     @Nullable
     String problem;
+    /** Whether all was read, so that a failure says nothing against the old files. */
+    boolean isRead;
+
     /** Messages that turned out to be damaged. */
     final List<Long> damaged = new ArrayList<>();
     /** Whether any damage was found. The segment is then not rewritten, so that no unread data is discarded. */
@@ -141,6 +144,7 @@ final class Compaction {
                 return;
             }
         }
+        isRead = true;
         writer.addLists();
         nothingLeft = writer.length == SegmentHeader.SIZE;
         if (!nothingLeft) {

@@ -355,7 +355,9 @@ public final class SegmentCapture {
     private void install(Compaction compaction) {
         Segment segment = compaction.segment;
         compaction.segments.forEach(each -> each.pinned = false);
-        if (compaction.problem != null) {
+        if (compaction.problem != null && compaction.isRead) {
+            context.damage().mended(compaction.problem + ". It is tried again; check the disk");
+        } else if (compaction.problem != null) {
             segment.damaged = true;
             context.damage().report(compaction.problem);
         }
