@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file.lsm;
 import dev.natsbroker.broker.disk.SideBySide;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -25,6 +26,8 @@ public final class IndexMemory {
     private final DiskIndexOptions options;
     private final PageCache pages;
     private final AtomicLong usedBytes = new AtomicLong();
+    private final AtomicLong segmentBytes = new AtomicLong();
+    private final long segmentBytesMax = ProcessMemory.heapMax() / 4;
 
     public IndexMemory(DiskIndexOptions options) {
         this.options = options;
@@ -49,6 +52,16 @@ public final class IndexMemory {
         } finally {
             rewriteBytes.release(permits);
         }
+    }
+
+    /** Counts the loaded indexes of segments, which have a quarter of the heap apart from the budget. */
+    public void addSegmentBytes(long bytes) {
+        segmentBytes.addAndGet(bytes);
+    }
+
+    /** Whether those of all streams exceed that. */
+    public boolean hasTooManySegmentBytes() {
+        return segmentBytes.get() > segmentBytesMax;
     }
 
     PageCache pages() {

@@ -37,7 +37,7 @@ public record FileMessages(
             DiskIndexes indexes,
             ProducerTable producers,
             boolean journalIsWhole) {
-        Segments segments = new Segments(context, options.indexBytesMax());
+        Segments segments = new Segments(context, options.indexBytesMax(), indexes.memory());
         MessageTotals totals = new MessageTotals(segments);
         ChainSearch chains = new ChainSearch(segments);
         FilterScan scan = new FilterScan(segments);

@@ -233,6 +233,7 @@ public final class SegmentWriter {
         }
         return newest.sealed
                 || newest.length >= segmentBytes
+                || segments.isNewestIndexFull()
                 || newest.length + lengthMax > Integer.MAX_VALUE - (1 << 20)
                 || sequence > newest.last + 1 + GAP_MAX
                 || sequence - newest.first >= SegmentHeader.SPAN_MAX - GAP_MAX;

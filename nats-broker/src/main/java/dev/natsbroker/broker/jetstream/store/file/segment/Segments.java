@@ -6,7 +6,9 @@ import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentFile;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,17 @@ public final class Segments {
     /** The subjects of a segment stay in memory if there are no more than this. */
     private static final int RESIDENT_SUBJECTS = 512;
 
+    /** The indexes of one stream take at most this part of the heap, and this part of that while all streams together have too much. */
+    private static final int HEAP_PART = 8;
+
+    /** A smaller index is not worth a segment. */
+    private static final long SEALED_COST_MIN = 256 << 10;
+
+    /** Smaller changes are not reported, so that lanes rarely write to the shared counter. */
+    private static final long REPORT_STEP = 16 << 10;
+
+    private final IndexMemory memory;
+    private final long newestCostMax = ProcessMemory.heapMax() / HEAP_PART / 2;
     private final StoreContext context;
 
     private final long indexBytesMax;
@@ -34,14 +47,16 @@ public final class Segments {
     private @Nullable Segment newest;
 
     private long loadedBytes;
+    private long reportedBytes;
     private long clock;
     private int latest;
     private boolean isLarge;
 
-    Segments(StoreContext context, long indexBytesMax) {
+    Segments(StoreContext context, long indexBytesMax, IndexMemory memory) {
+        this.memory = memory;
         this.context = context;
 
-        this.indexBytesMax = indexBytesMax;
+        this.indexBytesMax = Math.min(indexBytesMax, ProcessMemory.heapMax() / HEAP_PART);
     }
 
     int size() {
@@ -232,7 +247,7 @@ public final class Segments {
 
     /** Called when a sealed segment has got its index file. */
     void indexWritten(Segment segment) {
-        if (isLarge && isEvictable(segment)) {
+        if ((isLarge || memory.hasTooManySegmentBytes()) && isEvictable(segment)) {
             release(segment);
         }
     }
@@ -269,8 +284,29 @@ public final class Segments {
         return collector;
     }
 
+    /** Whether the newest segment has to be sealed early, because only then can its index leave the heap. */
+    boolean isNewestIndexFull() {
+        report();
+        long cost = newestCost();
+        return cost > SEALED_COST_MIN && (cost > newestCostMax || memory.hasTooManySegmentBytes());
+    }
+
+    private long newestCost() {
+        SegmentIndex index = newest == null || newest.sealed ? null : newest.index;
+        return index == null ? 0 : index.cost();
+    }
+
+    private void report() {
+        long change = loadedBytes + newestCost() - reportedBytes;
+        if (Math.abs(change) >= REPORT_STEP) {
+            reportedBytes += change;
+            memory.addSegmentBytes(change);
+        }
+    }
+
     private void evict(Segment keep) {
-        while (loadedBytes > indexBytesMax) {
+        report();
+        while (loadedBytes > (memory.hasTooManySegmentBytes() ? indexBytesMax / HEAP_PART : indexBytesMax)) {
             Segment oldest = null;
             for (Segment segment : list) {
                 if (isEvictable(segment) && segment != keep && (oldest == null || segment.used < oldest.used)) {
@@ -299,6 +335,7 @@ public final class Segments {
             loadedBytes -= segment.cost;
         }
         segment.index = null;
+        report();
     }
 
     /** Closes the file of a segment that was read without its index. */
@@ -353,6 +390,9 @@ public final class Segments {
     public void close() {
         list.forEach(this::closeFile);
         list.forEach(segment -> segment.index = null);
+        memory.addSegmentBytes(-reportedBytes);
+        reportedBytes = 0;
+        loadedBytes = 0;
     }
 
     /** The segment's index; null if its files are gone, which is reported as damage. */
