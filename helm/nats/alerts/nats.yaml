@@ -173,7 +173,7 @@ groups:
           summary: Server {{ $labels.instance }} has slow consumers, or has disconnected some
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsClientsRejected
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"payload_too_large|logins_failing|handshakes_failing|connections_refused|requests_refused"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"payload_too_large|logins_failing|handshakes_failing|connections_refused|requests_refused|server_heap"}) > 0
         for: 5m
         labels: {severity: info}
         annotations:

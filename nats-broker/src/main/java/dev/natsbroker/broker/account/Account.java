@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.TraceOptions;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SenderHeader;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,7 @@ public final class Account {
 
     private final String name;
     private final boolean system;
+    private final HeapBudget heap;
     private final Interest interest = new Interest();
     private final AtomicInteger connections = new AtomicInteger();
     private final RemoteConnections elsewhere = new RemoteConnections();
@@ -38,10 +40,21 @@ public final class Account {
     private volatile @Nullable ResponseWatcher responseWatcher;
     private volatile boolean removed;
 
-    /** An account without limits and mappings. */
+    /** An account that belongs to no broker. */
     public Account(String name, boolean system) {
+        this(name, system, HeapBudget.ofProcess());
+    }
+
+    /** An account without limits and mappings. */
+    Account(String name, boolean system, HeapBudget heap) {
+        this.heap = heap;
         this.name = name;
         this.system = system;
+    }
+
+    /** The broker's budget, which all accounts share. */
+    public HeapBudget heap() {
+        return heap;
     }
 
     /** The configured name. */

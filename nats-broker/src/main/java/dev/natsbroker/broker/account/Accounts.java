@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.account;
 
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,13 +15,15 @@ public final class Accounts {
     private final List<Consumer<Account>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
     private final List<Map<Account, ?>> tables = new CopyOnWriteArrayList<>();
+    private final HeapBudget heap;
     private final Account defaultAccount;
     private final @Nullable Account systemAccount;
 
     /** Creates the default account, and the system account if {@code systemName} is given. */
-    public Accounts(@Nullable String systemName) {
-        defaultAccount = register(new Account(Account.DEFAULT_NAME, false));
-        systemAccount = systemName == null ? null : register(new Account(systemName, true));
+    public Accounts(@Nullable String systemName, HeapBudget heap) {
+        this.heap = heap;
+        defaultAccount = register(new Account(Account.DEFAULT_NAME, false, heap));
+        systemAccount = systemName == null ? null : register(new Account(systemName, true, heap));
     }
 
     private Account register(Account account) {
@@ -34,7 +37,7 @@ public final class Accounts {
         if (known != null) {
             return known;
         }
-        Account added = byName.computeIfAbsent(name, missing -> new Account(missing, false));
+        Account added = byName.computeIfAbsent(name, missing -> new Account(missing, false, heap));
         listeners.forEach(listener -> listener.accept(added));
         return added;
     }
@@ -88,5 +91,10 @@ public final class Accounts {
     /** All accounts, in no particular order. */
     public Collection<Account> all() {
         return byName.values();
+    }
+
+    /** The broker's budget, which all accounts share. */
+    public HeapBudget heap() {
+        return heap;
     }
 }

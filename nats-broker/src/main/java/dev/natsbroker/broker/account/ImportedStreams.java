@@ -83,6 +83,13 @@ public final class ImportedStreams {
                 .forEach(shadow -> shadow.interest().weigh(shadow.subscription(), subscription.weight()));
     }
 
+    /** The heap that the shadows of a subscription take. */
+    int heapBytesOf(Subscription subscription) {
+        return shadows.getOrDefault(subscription, List.of()).stream()
+                .mapToInt(shadow -> SubscriptionSize.of(shadow.subscription()))
+                .sum();
+    }
+
     /** Handles a removed subscription of the account. */
     void removed(Subscription subscription) {
         List<Shadow> gone = shadows.remove(subscription);

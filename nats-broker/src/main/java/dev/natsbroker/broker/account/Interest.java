@@ -145,6 +145,12 @@ public final class Interest {
         }
     }
 
+    /** The heap that a subscription takes once it is added, with its shadows in other accounts. */
+    public int heapBytesOf(Subscription subscription) {
+        ImportedStreams streams = imported;
+        return SubscriptionSize.of(subscription) + (streams == null ? 0 : streams.heapBytesOf(subscription));
+    }
+
     /** Replaces the stream imports of this account; null for none. */
     public void importStreams(@Nullable ImportedStreams streams) {
         ImportedStreams before = imported;

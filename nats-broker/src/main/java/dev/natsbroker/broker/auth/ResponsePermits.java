@@ -2,6 +2,7 @@ package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -17,13 +18,18 @@ import org.jspecify.annotations.Nullable;
  * {@code allow_responses} pay for it; it is never held for longer than a lookup and the removal of expired entries, which are ordered by time.
  */
 public final class ResponsePermits {
+    private static final int PERMIT_BYTES = 120;
+
+    private final HeapBudget.Share share;
     private final int maxMessages;
     private final long expiresNanos;
     private final LongSupplier nanoClock;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Reply, Permit> permits = new LinkedHashMap<>();
+    private boolean isClosed;
 
-    public ResponsePermits(ResponseOptions options, LongSupplier nanoClock) {
+    public ResponsePermits(ResponseOptions options, LongSupplier nanoClock, HeapBudget budget) {
+        this.share = budget.newShare();
         this.maxMessages = options.maxMessages();
         this.expiresNanos =
                 options.expires().isNegative() ? -1 : options.expires().toNanos();
@@ -31,22 +37,61 @@ public final class ResponsePermits {
     }
 
     /** Creates the permits for one connection; returns null if the user has no {@code allow_responses}. */
-    public static @Nullable ResponsePermits of(@Nullable Permissions granted, BrokerClock clock) {
+    public static @Nullable ResponsePermits of(@Nullable Permissions granted, BrokerClock clock, HeapBudget budget) {
         ResponseOptions responses = granted == null ? null : granted.responses();
-        return responses == null ? null : new ResponsePermits(responses, clock::nanoTime);
+        return responses == null ? null : new ResponsePermits(responses, clock::nanoTime, budget);
     }
 
-    /** Permits the reply subject of a received message; an existing permit is reset. */
-    public void allow(byte[] b, int off, int len) {
+    /** Permits the reply subject of a received message; an existing permit is reset. Returns false if older ones had to go for lack of heap. */
+    public boolean allow(byte[] b, int off, int len) {
         Reply reply = new Reply(Arrays.copyOfRange(b, off, off + len));
         long now = nanoClock.getAsLong();
         lock.lock();
         try {
             dropExpired(now);
-            permits.remove(reply);
-            permits.put(reply, new Permit(now));
+            remove(reply);
+            int before = permits.size();
+            // Twice its size at most, so that a shortage that others have caused takes the permits gradually.
+            long least = Math.max(0, share.held() - 2 * reply.heapBytes());
+            while (share.held() > least && !share.admits(reply.heapBytes())) {
+                remove(permits.keySet().iterator().next());
+            }
+            boolean hasKeptAll = permits.size() == before;
+            if (!isClosed) {
+                permits.put(reply, new Permit(now));
+                share.add(reply.heapBytes());
+            }
+            return hasKeptAll;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Frees the expired permits of a connection that may get no further request. */
+    public void expire() {
+        lock.lock();
+        try {
+            dropExpired(nanoClock.getAsLong());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends all permits, and takes no more. */
+    public void close() {
+        lock.lock();
+        try {
+            isClosed = true;
+            permits.clear();
+            share.set(0);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void remove(Reply reply) {
+        if (permits.remove(reply) != null) {
+            share.add(-reply.heapBytes());
         }
     }
 
@@ -62,7 +107,7 @@ public final class ResponsePermits {
             }
             permit.used++;
             if (permit.used == maxMessages) {
-                permits.remove(reply);
+                remove(reply);
             }
             return true;
         } finally {
@@ -80,8 +125,13 @@ public final class ResponsePermits {
     }
 
     private void dropExpired(long now) {
-        Iterator<Permit> oldest = permits.values().iterator();
-        while (oldest.hasNext() && isExpired(oldest.next(), now)) {
+        Iterator<Map.Entry<Reply, Permit>> oldest = permits.entrySet().iterator();
+        while (oldest.hasNext()) {
+            Map.Entry<Reply, Permit> next = oldest.next();
+            if (!isExpired(next.getValue(), now)) {
+                return;
+            }
+            share.add(-next.getKey().heapBytes());
             oldest.remove();
         }
     }
@@ -104,6 +154,10 @@ public final class ResponsePermits {
 
         Reply(byte[] subject) {
             this.subject = subject;
+        }
+
+        long heapBytes() {
+            return (long) PERMIT_BYTES + subject.length;
         }
 
         @Override

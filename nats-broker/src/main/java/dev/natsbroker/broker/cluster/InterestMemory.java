@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -12,13 +13,30 @@ import java.util.function.Consumer;
  * subscriptions would lose messages silently, and the last connection to allocate is rarely the one that exhausted the memory. Thread-safe.
  */
 final class InterestMemory {
+    /** They may exceed the budget's limit by this part of it. */
+    private static final int UNCOUNTED_PART = 3;
+
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Share> holders = new LinkedHashSet<>();
+    private final HeapBudget budget;
+    private final HeapBudget.Share counted;
     private long total;
 
-    InterestMemory(long bytesMax) {
+    InterestMemory(long bytesMax, HeapBudget budget) {
         this.bytesMax = bytesMax;
+        this.budget = budget;
+        this.counted = budget.newShare();
+    }
+
+    /** The budget counts them only up to its limit: its reserve is for this server's clients, whatever those of another server do. */
+    private void add(long bytes) {
+        total += bytes;
+        counted.set(Math.min(total, counted.held() + Math.max(0, budget.limit() - budget.total())));
+    }
+
+    private boolean fits() {
+        return total <= bytesMax && total - counted.held() <= budget.limit() / UNCOUNTED_PART;
     }
 
     /** @param rejection closes the connection with this error; called on any thread */
@@ -46,8 +64,8 @@ final class InterestMemory {
                 }
                 holders.add(this);
                 held += bytes;
-                total += bytes;
-                if (total <= bytesMax) {
+                add(bytes);
+                if (fits()) {
                     return true;
                 }
                 // The largest share holds at least the new bytes, so closing one is enough. They are freed
@@ -58,7 +76,7 @@ final class InterestMemory {
                 lock.unlock();
             }
             largest.rejection.accept("Maximum Subscriptions Exceeded: remote subscriptions are limited to "
-                    + (bytesMax >> 20) + " MB, half of the heap, and this connection uses the most."
+                    + (bytesMax >> 20) + " MB, or less if the heap has other uses, and this connection uses the most."
                     + " Subscribe to fewer subjects, or give the server that rejects them a larger heap (-Xmx)");
             return largest != this;
         }
@@ -68,7 +86,7 @@ final class InterestMemory {
             try {
                 if (!isClosed) {
                     held -= bytes;
-                    total -= bytes;
+                    add(-bytes);
                 }
             } finally {
                 lock.unlock();
@@ -81,7 +99,7 @@ final class InterestMemory {
             try {
                 isClosed = true;
                 holders.remove(this);
-                total -= held;
+                add(-held);
                 held = 0;
             } finally {
                 lock.unlock();

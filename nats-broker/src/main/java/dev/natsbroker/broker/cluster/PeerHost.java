@@ -30,8 +30,7 @@ public final class PeerHost {
     private final LongSupplier ids;
     private final Executor slowLogins;
     private final PeerStatistics statistics = new PeerStatistics();
-    private final InterestMemory interestMemory =
-            new InterestMemory(Runtime.getRuntime().maxMemory() / 2);
+    private final InterestMemory interestMemory;
     private final Map<LoopContext, PeerDecoder> decoders = new ConcurrentHashMap<>();
     private final Map<LoopContext, S2Encoder> encoders = new ConcurrentHashMap<>();
 
@@ -51,6 +50,7 @@ public final class PeerHost {
             LongSupplier ids,
             Executor slowLogins) {
         this.accounts = accounts;
+        this.interestMemory = new InterestMemory(accounts.heap().max(), accounts.heap());
         this.network = network;
         this.clock = clock;
         this.log = log;

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
@@ -36,13 +37,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by its event loop, except where noted.
  */
-public final class ClientConnection extends LinkHandler implements MessageSender {
+public final class ClientConnection extends LinkHandler implements MessageSender, HeapBudget.Requester {
     private final Clients clients;
     private final @Nullable WebRequest web;
     private final ConnectionType type;
     private final ClientProtocol session;
     private final Inbound inbound;
     private final ClientLabel label;
+    private final ClientHeap heap;
+    private final HeapBudget.Share openRequests;
     private @Nullable RequestedStreams requestedStreams;
     private long stalls;
 
@@ -77,6 +80,8 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         this.web = web;
         this.tls = web == null ? null : web.tls();
         this.label = new ClientLabel(remoteAddress, id, type, web);
+        this.heap = new ClientHeap(this, clients.accounts().heap(), clients.addresses());
+        this.openRequests = clients.accounts().heap().newShare();
         this.session = protocol.apply(this);
         this.inbound = new Inbound(link, session.reader());
     }
@@ -85,6 +90,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     public void open() {
         clients.debug(this, "Client connection created");
         session.greet(clients.tryOpen(this), true);
+        heap.opened(tls != null);
         if (!isClosing()) {
             session.begin();
         }
@@ -117,6 +123,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     public boolean openBeforeTls(boolean withInfo) {
         clients.debug(this, "Client connection created");
         session.greet(clients.tryOpen(this), withInfo);
+        heap.opened(true);
         return !isClosing();
     }
 
@@ -265,6 +272,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         clients.close(this, reason);
         session.end(reason);
         inbound.discard();
+        heap.closed();
     }
 
     @Override
@@ -316,6 +324,21 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         }
         loop.run(session::announceDeparture);
         return true;
+    }
+
+    /** What it holds of the heap. */
+    public ClientHeap heap() {
+        return heap;
+    }
+
+    @Override
+    public HeapBudget.Share openRequests() {
+        return openRequests;
+    }
+
+    @Override
+    public String party() {
+        return label.party();
     }
 
     ClientProtocol session() {

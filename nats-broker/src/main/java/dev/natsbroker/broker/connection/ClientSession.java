@@ -53,6 +53,9 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     private boolean activeInRead;
     private int publishedInRead;
     private long bytesInRead;
+
+    /** What is kept of CONNECT: the options, and the name again in the label. */
+    private long optionBytes;
     /** Whether a subscription was removed since the last PING; other loops may still have messages for it in flight. */
     private boolean unsubscribed;
 
@@ -126,6 +129,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
             liveness.active();
         }
         countPublished();
+        connection.heap().holdState(optionBytes + decoderState.heapBytes());
         return used;
     }
 
@@ -198,6 +202,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
         if (connected || login.requirements().authRequired()) {
             subscriptions.removeAll(); // the subscriptions belong to the previous user
         }
+        optionBytes += 3L * length; // a further CONNECT is merged with this one
         connected = true;
         connecting = true;
         options = connection.complete(merged);
@@ -381,6 +386,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     @Override
     public void pingTimerFired() {
         clients.debug(connection, "Client Ping Timer");
+        login.expirePermits();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Interest;
+import dev.natsbroker.broker.account.SubscriptionSize;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.Arguments;
 import dev.natsbroker.broker.protocol.ControlLines;
@@ -84,8 +85,17 @@ final class ClientSubscriptions {
         } else if (!Subjects.isValid(subject, 0, subject.length)) {
             connection.fail(ProtocolError.INVALID_SUBJECT);
         } else {
-            add(new Subscription(sink, subject, queue, sid));
+            addIfAdmitted(new Subscription(sink, subject, queue, sid));
+        }
+    }
+
+    private void addIfAdmitted(Subscription subscription) {
+        if (connection.heap().admits(SubscriptionSize.of(subscription))) {
+            add(subscription);
             session.acknowledge();
+        } else {
+            connection.fail(
+                    ProtocolError.MAX_SUBSCRIPTIONS, null, connection.heap().refusal("subscription refused"));
         }
     }
 
@@ -150,7 +160,7 @@ final class ClientSubscriptions {
         }
         map.put(new Sid(subscription.sid()), subscription);
         count = map.size();
-        login.account().interest().add(subscription);
+        connection.heap().subscribe(login.account().interest(), subscription, 0);
     }
 
     void remove(Subscription subscription) {
@@ -175,7 +185,7 @@ final class ClientSubscriptions {
     private void forgetSome(Iterator<Subscription> rest, Interest interest) {
         for (int i = 0; i < STEP && rest.hasNext(); i++) {
             Subscription subscription = rest.next();
-            interest.remove(subscription);
+            connection.heap().unsubscribe(interest, subscription);
             trace.subscriptionEnded(subscription);
         }
         if (rest.hasNext()) {
@@ -184,7 +194,7 @@ final class ClientSubscriptions {
     }
 
     private void forget(Subscription subscription) {
-        login.account().interest().remove(subscription);
+        connection.heap().unsubscribe(login.account().interest(), subscription);
         trace.subscriptionEnded(subscription);
     }
 

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,12 +35,16 @@ public final class Clients {
 
     private static final int CLOSED_SUBSCRIPTIONS_MAX = 1_000;
 
+    /** The names and subscriptions of closed clients take at most this part of the heap. */
+    private static final int CLOSED_HEAP_PART = 32;
+
     private final Supplier<ConnectionAdmission> admission;
     private final Accounts accounts;
     private final ServerLog log;
     private final BrokerClock clock;
     private final RandomGenerator random;
     private final MemoryWatch memory;
+    private final AddressShares addresses;
     private final Map<LoopContext, ClientDecoder> decoders = new ConcurrentHashMap<>();
     private final Map<Long, ClientConnection> open = new ConcurrentHashMap<>();
     private final AtomicInteger openCount = new AtomicInteger();
@@ -53,6 +58,8 @@ public final class Clients {
     private final ReentrantLock closedLock = new ReentrantLock();
 
     private final ArrayDeque<ClosedClient> closed = new ArrayDeque<>();
+    private final long closedBytesMax = ProcessMemory.heapMax() / CLOSED_HEAP_PART;
+    private long closedBytes;
     private volatile ClientSettings settings;
     private volatile ClientSettings webSocketSettings;
     private volatile ClientSettings consoleSettings;
@@ -82,6 +89,7 @@ public final class Clients {
         this.clock = clock;
         this.random = random;
         this.memory = memory;
+        this.addresses = new AddressShares(accounts.heap());
     }
 
     /** The decoder that the clients of {@code loop} share. */
@@ -164,8 +172,9 @@ public final class Clients {
             openCount.decrementAndGet();
             countForAccount(ended, client.loop().router().batch());
             closed.addLast(ended);
-            while (closed.size() > settings.maxClosedClients()) {
-                closed.removeFirst();
+            closedBytes += ended.textBytes();
+            while (closed.size() > settings.maxClosedClients() || closedBytes > closedBytesMax) {
+                closedBytes -= closed.removeFirst().textBytes();
             }
         } finally {
             closedLock.unlock();
@@ -238,6 +247,10 @@ public final class Clients {
         if (log.isEnabled(ServerLog.Level.DEBUG)) {
             log.debug(client.label() + text);
         }
+    }
+
+    AddressShares addresses() {
+        return addresses;
     }
 
     MemoryWatch memory() {

@@ -28,6 +28,7 @@ import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.SystemQueue;
 import java.util.Base64;
@@ -241,7 +242,39 @@ public final class Login implements Authentication.Peer {
     private void usePermissions(@Nullable Permissions granted) {
         permissions = granted;
         publishCache = granted == null ? null : new PublishPermissionCache(granted);
-        responsePermits = ResponsePermits.of(granted, clients.clock());
+        closePermits();
+        responsePermits = ResponsePermits.of(granted, clients.clock(), account.heap());
+    }
+
+    private void closePermits() {
+        ResponsePermits permits = responsePermits;
+        if (permits != null) {
+            permits.close();
+        }
+    }
+
+    /** Frees the response permits that have expired. */
+    public void expirePermits() {
+        ResponsePermits permits = responsePermits;
+        if (permits != null) {
+            permits.expire();
+        }
+    }
+
+    /** Any thread. */
+    private void allow(ResponsePermits permits, byte[] subject, int offset, int length) {
+        if (!permits.allow(subject, offset, length)) {
+            String text =
+                    "the server is short of heap, so this client may no longer answer its oldest unanswered request";
+            clients.log()
+                    .refused(
+                            Level.WARN,
+                            RefusalCause.HEAP_LIMIT
+                                    .of(text)
+                                    .in(account.name())
+                                    .by(connection.party(), connection.id())
+                                    .loggedAfter(connection.label()));
+        }
     }
 
     @Override
@@ -295,6 +328,7 @@ public final class Login implements Authentication.Peer {
     public void end() {
         loop.timers().cancel(timeout);
         authentication.end();
+        closePermits();
         release();
     }
 
@@ -404,7 +438,7 @@ public final class Login implements Authentication.Peer {
     public void replyReceived(Message message) {
         ResponsePermits permits = responsePermits;
         if (permits != null) {
-            permits.allow(message.buffer(), message.replyOffset(), message.replyLength());
+            allow(permits, message.buffer(), message.replyOffset(), message.replyLength());
         }
         ResponseWatcher watcher = account.responseWatcher();
         if (watcher != null) {
@@ -416,7 +450,7 @@ public final class Login implements Authentication.Peer {
     public void allowResponse(byte[] subject) {
         ResponsePermits permits = responsePermits;
         if (permits != null && !ReservedSubjects.isReservedReply(subject, 0, subject.length)) {
-            permits.allow(subject, 0, subject.length);
+            allow(permits, subject, 0, subject.length);
         }
     }
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class PublishPermissionCache {
     private static final int CAPACITY = 32;
 
+    /** Longer subjects would multiply the heap of a connection. */
+    private static final int SUBJECT_MAX = 128;
+
     private final Permissions permissions;
     private final byte[] @Nullable [] subjects = new byte[CAPACITY] @Nullable [];
     private final boolean[] allowed = new boolean[CAPACITY];
@@ -21,6 +24,9 @@ final class PublishPermissionCache {
     }
 
     boolean mayPublish(byte[] subject, int offset, int length) {
+        if (length > SUBJECT_MAX) {
+            return permissions.mayPublish(subject, offset, length);
+        }
         int hash = Subjects.hash(subject, offset, length);
         int slot = (hash ^ (hash >>> 16)) & (CAPACITY - 1);
         byte[] known = subjects[slot];

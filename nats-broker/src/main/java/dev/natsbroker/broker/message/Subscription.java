@@ -31,6 +31,7 @@ public final class Subscription {
     private volatile long deliveredMax;
     private volatile boolean closed;
     private @Nullable Object indexEntry;
+    private int heapBytes;
 
     @SuppressWarnings("UnusedVariable") // accessed through DELIVERED
     private long delivered;
@@ -166,5 +167,15 @@ public final class Subscription {
         int first = Subjects.tokenEnd(subject, 0, subject.length);
         boolean isAllBelowFirst = subject.length == first + 2 && subject[first + 1] == '>';
         return Subjects.isLiteral(subject, 0, first) && !isAllBelowFirst;
+    }
+
+    /** What it has added to the share of its client. */
+    public int heapBytes() {
+        return heapBytes;
+    }
+
+    /** Set by the receiver's thread. */
+    public void heapBytes(int bytes) {
+        this.heapBytes = bytes;
     }
 }

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.natsbroker.broker.account.Interest;
+import dev.natsbroker.broker.account.SubscriptionSize;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSink;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -18,6 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The NATS subscriptions of a client's topic filters. Changed on the event loop; read by monitoring. */
 final class LiveSubscriptions {
+    /** What the session keeps of a filter besides its text. */
+    private static final int FILTER_BYTES = 300;
 
     private final Device device;
     private final LiveDelivery delivery;
@@ -36,7 +40,8 @@ final class LiveSubscriptions {
         } else if (!device.connection().isClosing()) {
             FilterSink sink = new FilterSink(granted);
             byFilter.put(granted.filter(), sink);
-            sink.subscriptions.forEach(device.login().account().interest()::add);
+            sink.subscriptions.forEach(
+                    each -> device.connection().heap().subscribe(interest(), each, sessionBytesOf(each.subject())));
         }
     }
 
@@ -44,9 +49,25 @@ final class LiveSubscriptions {
     boolean remove(String filter) {
         FilterSink sink = byFilter.remove(filter);
         if (sink != null) {
-            sink.subscriptions.forEach(device.login().account().interest()::remove);
+            sink.subscriptions.forEach(each -> device.connection().heap().unsubscribe(interest(), each));
         }
         return sink != null;
+    }
+
+    private Interest interest() {
+        return device.login().account().interest();
+    }
+
+    private static int sessionBytesOf(byte[] subject) {
+        return FILTER_BYTES + 2 * subject.length;
+    }
+
+    /** About the heap that a subscription to {@code filter} will take. */
+    static long heapBytesOf(TopicFilter filter) {
+        return filter.subjects().stream()
+                .map(subject -> subject.getBytes(UTF_8))
+                .mapToInt(subject -> SubscriptionSize.ofRemote(subject, null) + sessionBytesOf(subject))
+                .sum();
     }
 
     boolean has(String filter) {

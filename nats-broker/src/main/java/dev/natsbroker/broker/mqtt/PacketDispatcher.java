@@ -32,6 +32,9 @@ final class PacketDispatcher {
     private static final int SUBSCRIBE = MqttMessageType.SUBSCRIBE.value() << 4 | 2;
     private static final int PINGREQ = MqttMessageType.PINGREQ.value() << 4;
 
+    /** A packet id that awaits its PUBREL. */
+    private static final long RECEIVED_BYTES = 150;
+
     private final Device device;
     private final MqttSession session;
     private final LiveDelivery delivery;
@@ -68,6 +71,7 @@ final class PacketDispatcher {
         if (first == PUBACK && end - body == Short.BYTES && PacketFramer.twoBytes(bytes, body) != 0) {
             session.onPubAck(PacketFramer.twoBytes(bytes, body));
         } else if (first == PINGREQ && end == body) {
+            device.login().expirePermits();
             pipeline.onPing();
         } else {
             MqttMessage packet =
@@ -160,6 +164,13 @@ final class PacketDispatcher {
         if (device.login().signed() != null && !device.login().mayHaveSubscriptions(live.size())) {
             device.connection().fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
         }
+    }
+
+    /** The heap of what earlier packets have left behind, besides subscriptions. */
+    long heapBytes() {
+        return session.received().size() * RECEIVED_BYTES
+                + publishes.aliasBytes()
+                + device.writer().aliasBytes();
     }
 
     boolean isFull() {

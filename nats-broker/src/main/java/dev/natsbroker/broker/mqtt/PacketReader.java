@@ -34,6 +34,10 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
     private @Nullable PacketDispatcher dispatcher;
     private Timers.@Nullable Timer keepAlive;
     private volatile long lastPacketNanos;
+
+    /** What is kept of the CONNECT, whose will is also in the session and its record. */
+    private long connectBytes;
+
     private boolean hasReadPacket;
     private boolean hasUnreadInput;
 
@@ -91,6 +95,9 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
         if (framer.heldBytes() > UNCOUNTED_BYTES_MAX) {
             partialPackets.hold(this, framer.heldBytes());
         }
+        connection
+                .heap()
+                .holdState(connectBytes + framer.heldBytes() + (dispatcher == null ? 0 : dispatcher.heapBytes()));
     }
 
     @Override
@@ -119,6 +126,7 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
     public void onPacket(byte[] bytes, int start, int body, int end) {
         hasReadPacket = true;
         if (dispatcher == null) {
+            connectBytes = 3L * (end - start);
             protocol.onConnect(bytes, start, body, end);
             return;
         }

@@ -55,6 +55,7 @@ final class PacketWriter {
     private final long packetMax;
     private final int aliasesMax;
     private final Map<String, Integer> aliases;
+    private int aliasBytes;
 
     /** @param requested the properties of the client's CONNECT */
     PacketWriter(
@@ -255,7 +256,7 @@ final class PacketWriter {
         properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS, alias));
         boolean isSent = writeWithProperties(publish, alias <= aliases.size() ? "" : topic, properties);
         if (isSent) {
-            aliases.put(topic, alias);
+            aliasBytes += aliases.put(topic, alias) == null ? topic.length() : 0;
         }
         return isSent;
     }
@@ -313,5 +314,10 @@ final class PacketWriter {
     private static int sizeOf(int remainingLength) {
         int bits = Integer.SIZE - Integer.numberOfLeadingZeros(remainingLength);
         return 1 + (bits + 6) / 7 + remainingLength;
+    }
+
+    /** The length of the topics that have an alias. */
+    int aliasBytes() {
+        return aliasBytes;
     }
 }

@@ -41,6 +41,7 @@ final class PublishReader {
     private final PublishPipeline pipeline;
     private final String clientHash;
     private @Nullable Map<Long, String> subjectsByAlias;
+    private int aliasBytes;
     private int messages;
     private int storedMessages;
     private long payloadBytes;
@@ -139,7 +140,9 @@ final class PublishReader {
         String subject = device.guard().subjectOf(header.topicName());
         if (alias > 0) {
             subjectsByAlias = Objects.requireNonNullElseGet(subjectsByAlias, HashMap::new);
-            subjectsByAlias.put(alias, subject);
+            aliasBytes += subject.length()
+                    - Objects.requireNonNullElse(subjectsByAlias.put(alias, subject), "")
+                            .length();
         }
         return subject;
     }
@@ -176,5 +179,10 @@ final class PublishReader {
             storedMessages = 0;
             payloadBytes = 0;
         }
+    }
+
+    /** The length of the topics that have an alias. */
+    int aliasBytes() {
+        return aliasBytes;
     }
 }

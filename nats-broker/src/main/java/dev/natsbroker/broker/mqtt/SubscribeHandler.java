@@ -14,6 +14,7 @@ import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
@@ -218,6 +219,7 @@ final class SubscribeHandler {
         private final Map<String, MqttSubscription> granted = new LinkedHashMap<>();
         private final Map<String, MqttSubscription> withRetained = new LinkedHashMap<>();
         private int count = live.size();
+        private long heapBytes;
 
         SubAck decide(MqttSubscribeMessage packet) {
             int id = (int) PropertyValues.number(
@@ -250,7 +252,7 @@ final class SubscribeHandler {
                     option.qos().value(),
                     isShared || device.loop().options().mqtt().downgradeQos2Subscribe() ? 1 : 2);
             boolean isNew = !live.has(text) && !granted.containsKey(text);
-            if (isNew && !reserve()) {
+            if (isNew && !reserve(LiveSubscriptions.heapBytesOf(filter))) {
                 return codeOf(ReasonCode.QUOTA_EXCEEDED);
             }
             // A bridge cannot ask for these options, without which its messages would circulate and lose their flag.
@@ -268,7 +270,7 @@ final class SubscribeHandler {
             return qos;
         }
 
-        private boolean reserve() {
+        private boolean reserve(long bytes) {
             if (!device.login().mayHaveSubscriptions(count + 1)) {
                 device.connection()
                         .refused(
@@ -280,6 +282,12 @@ final class SubscribeHandler {
                 refuseByAccount();
                 return false;
             }
+            if (!device.connection().heap().admits(heapBytes + bytes)) {
+                device.connection()
+                        .refused(Level.ERROR, device.connection().heap().refusal("MQTT subscription refused"));
+                return false;
+            }
+            heapBytes += bytes;
             count++;
             return true;
         }

@@ -25,6 +25,11 @@ public final class DecoderState {
         return held == null ? new byte[0] : held;
     }
 
+    /** The heap that it takes. A large array takes whole regions of the garbage collector, and is copied as it grows. */
+    public long heapBytes() {
+        return bytes == null ? 0 : bytes.length + bytes.length / 2L;
+    }
+
     int length() {
         return length;
     }

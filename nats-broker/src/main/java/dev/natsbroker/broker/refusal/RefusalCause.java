@@ -82,6 +82,9 @@ public enum RefusalCause {
     INVALID_SUBJECT("has received {invalid subject}", "Correct the subject in the client."),
     SUBSCRIPTION_LIMIT(
             "has refused {subscription} at a limit", "Raise the limit, or find the clients that never unsubscribe."),
+    HEAP_LIMIT(
+            "has refused {operation} for lack of heap",
+            "Make the client release what it holds, such as subscriptions that it never ends, or give the server a larger heap (-Xmx)."),
     MESSAGE_TOO_LARGE(
             "has refused {message} that exceeded a size limit",
             "Send less at once, use an object store, or raise max_payload or max_control_line."),

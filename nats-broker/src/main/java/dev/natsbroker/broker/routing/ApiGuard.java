@@ -3,6 +3,7 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.IndirectPublishing;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.ServerSubjects;
@@ -42,6 +43,14 @@ public final class ApiGuard {
         String text = "A message on " + Subjects.quote(message.subjectText()) + " is not imported into account '"
                 + account + "', because it has crossed too many accounts";
         log.refused(Level.WARN, RefusalCause.IMPORT_LOOP.of(text));
+    }
+
+    /** Reports a request that was dropped, because too many of its sender await a response. */
+    void refusedForHeap(String importer, Message request, HeapBudget.Share share) {
+        String text = "A request on " + Subjects.quote(request.subjectText()) + " is not passed to its service: "
+                + share.shortage("the unanswered requests of its sender");
+        String party = request.origin() instanceof HeapBudget.Requester client ? client.party() : "";
+        log.refused(Level.WARN, RefusalCause.HEAP_LIMIT.of(text).in(importer).by(party));
     }
 
     private void refused(byte[] subject, int offset, int length) {

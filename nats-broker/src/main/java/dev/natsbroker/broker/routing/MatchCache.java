@@ -111,6 +111,7 @@ public final class MatchCache {
         if (hasBecomeSelective || (cached != null && !isOwn && !admitsCollision())) {
             return found;
         }
+        recent.makeRoomFor(key);
         CachedSubject added = new CachedSubject(
                 Arrays.copyOfRange(bytes, offset, offset + key), prefix, hash, literal, wildcard, found);
         table[slot(hash)] = added;
@@ -154,6 +155,13 @@ public final class MatchCache {
             collisions = 0;
         }
         return true;
+    }
+
+    /** Drops all entries. */
+    void clear() {
+        awaited = null;
+        last = null;
+        Arrays.fill(table, null);
     }
 
     /** Drops the outdated entries. Their subjects may never be published again, and they keep closed connections and deleted streams reachable. */

@@ -101,6 +101,7 @@ final class OpenRequests {
     /** Registers a request of any kind and returns its number. */
     long add(OpenRequest request, RandomGenerator random) {
         forgetOverdue(request.lastNanos.get());
+        request.count(1);
         long number;
         do {
             number = random.nextLong(numbers) | 1;
@@ -112,15 +113,36 @@ final class OpenRequests {
         return number;
     }
 
+    /** Forgets all overdue requests that have no timer. */
+    void sweep(long now) {
+        forgetOverdue(now, turns.size());
+    }
+
+    boolean needsSweep() {
+        return !turns.isEmpty();
+    }
+
+    private boolean remove(long number, OpenRequest request) {
+        boolean isRemoved = others.remove(number, request);
+        if (isRemoved) {
+            request.count(-1);
+        }
+        return isRemoved;
+    }
+
     private void forgetOverdue(long now) {
-        for (int i = 0; i < LOOKS_FOR_OVERDUE; i++) {
+        forgetOverdue(now, LOOKS_FOR_OVERDUE);
+    }
+
+    private void forgetOverdue(long now, int looks) {
+        for (int i = 0; i < looks; i++) {
             OpenRequest next = turns.poll();
             if (next == null) {
                 return;
             }
             Long number = next.number.get();
             if (next.isOverdue(now)) {
-                others.remove(number, next);
+                remove(number, next);
             } else if (others.get(number) == next) {
                 turns.add(next);
             }
@@ -140,7 +162,7 @@ final class OpenRequests {
     /** Releases a request acquired by {@link #take}, and completes it if {@code isOver}; returns false if another thread completed it first. */
     boolean release(long number, OpenRequest request, boolean isOver) {
         if (!isOfSlot(number)) {
-            return !isOver || others.remove(number, request);
+            return !isOver || remove(number, request);
         }
         request.number.setRelease(isOver ? NONE : number);
         return true;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.subject.IndexSearch;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SubjectIndex.Entry;
@@ -18,9 +19,36 @@ final class RecentReceivers {
     /** The total size of the kept results at which all are dropped. */
     private static final int SUBSCRIPTIONS_MAX = 4096;
 
+    /** The caches of all threads take about this part of the heap. */
+    private static final int HEAP_PART = 8;
+
+    private static final long CACHED_BYTES_MIN = 1 << 20;
+    private static final int ENTRY_BYTES = 64;
+    private static final long RECEIVER_BYTES = 16;
+
     private final IndexSearch<Subscription> search = new IndexSearch<>();
     private final Map<List<Entry<Subscription>>, Receivers> recent = new HashMap<>();
+    private final long cachedBytesMax = Math.max(
+            CACHED_BYTES_MIN,
+            ProcessMemory.heapMax() / HEAP_PART / Runtime.getRuntime().availableProcessors());
+    private final Runnable clearCaches;
     private int subscriptions;
+
+    /** What the thread has put into its caches since it has cleared them; they hold no more than that. */
+    private long cachedBytes;
+
+    RecentReceivers(Runnable clearCaches) {
+        this.clearCaches = clearCaches;
+    }
+
+    /** Called before a cache takes an entry. The number of entries is no bound: clients choose the subjects and the receivers. */
+    void makeRoomFor(int keyLength) {
+        cachedBytes += ENTRY_BYTES + keyLength;
+        if (cachedBytes > cachedBytesMax) {
+            cachedBytes = 0;
+            clearCaches.run();
+        }
+    }
 
     Receivers find(Interest interest, byte[] bytes, int offset, int length) {
         List<Entry<Subscription>> found = interest.find(bytes, offset, length, search);
@@ -35,6 +63,7 @@ final class RecentReceivers {
         Receivers receivers = new Receivers(Matches.of(found));
         recent.put(found, receivers);
         subscriptions += found.size();
+        cachedBytes += ENTRY_BYTES + found.size() * RECEIVER_BYTES;
         return receivers;
     }
 

@@ -41,7 +41,7 @@ public final class Router {
     private final AccountHops hops = new AccountHops();
     private final OutboundMessage withSender = new OutboundMessage();
     private final ReadTime time = new ReadTime();
-    private final RecentReceivers recent = new RecentReceivers();
+    private final RecentReceivers recent = new RecentReceivers(this::clearCaches);
     private final Function<Account, MatchCache> newCache = account -> new MatchCache(account, recent);
     private final Map<Account, MatchCache> caches = new IdentityHashMap<>();
 
@@ -98,6 +98,10 @@ public final class Router {
     /** This thread's cache for {@code account}; publishers keep it instead of looking it up for each message. */
     public MatchCache cacheOf(Account account) {
         return caches.computeIfAbsent(account, newCache);
+    }
+
+    private void clearCaches() {
+        caches.values().forEach(MatchCache::clear);
     }
 
     /** Releases what the caches hold of removed subscriptions and accounts. */

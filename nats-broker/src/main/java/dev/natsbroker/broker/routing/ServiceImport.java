@@ -11,6 +11,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.trace.Trace;
@@ -83,6 +84,9 @@ public final class ServiceImport implements AccountBridge {
             guard.refusedLoop(request);
             return 0;
         }
+        if ((request.hasReply() || trace != null) && !hasHeapFor(request)) {
+            return 0;
+        }
         // Must come first, since publishing reuses the batch's subject buffer. Skips the server's own messages: one
         // metric would trigger the next.
         if (latency != null && !request.hasReply() && source.kind() != ConnectionKind.SYSTEM) {
@@ -119,6 +123,15 @@ public final class ServiceImport implements AccountBridge {
                 : sendTraced(imported, Arrays.copyOf(subject, length), router, trace);
     }
 
+    private boolean hasHeapFor(Message request) {
+        HeapBudget.Share share = responses.shareOf(request);
+        if (share.held() == 0 || share.admits(request.replyLength())) {
+            return true;
+        }
+        guard.refusedForHeap(importer.name(), request, share);
+        return false;
+    }
+
     private int sendTraced(Message request, byte[] subject, Router router, Trace trace) {
         trace.imported(exporter.name(), request, subject);
         byte[] destination = Objects.requireNonNullElse(TraceHeaders.destination(request), trace.destination());
@@ -126,8 +139,8 @@ public final class ServiceImport implements AccountBridge {
             return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), subject, subject.length, router, null);
         }
         // Other servers publish trace events in the service's account; the events are routed back like responses.
-        HeaderEdit wayBack =
-                HeaderEdit.setting(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
+        HeaderEdit wayBack = HeaderEdit.setting(
+                TraceHeaders.DESTINATION, responses.expectReports(request, destination, importer, router));
         Message onward = wayBack.copy(request, new OutboundMessage());
         return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), subject, subject.length, router, trace);
     }

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -32,6 +33,7 @@ public final class ServiceResponses implements AccountBridge {
     private static final long IDS = Long.highestOneBit((long) Math.pow(BASE, ID_LENGTH));
 
     private static final String MARK = "_R_.";
+    private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The length of the subjects that services reply to. */
     static final int SUBJECT_LENGTH = MARK.length() + ID_LENGTH + 1 + ID_LENGTH;
@@ -59,6 +61,11 @@ public final class ServiceResponses implements AccountBridge {
     private final Watch overdue;
     private final byte[] start;
     private final AtomicBoolean listens = new AtomicBoolean();
+    private final AtomicBoolean awaitsSweep = new AtomicBoolean();
+
+    /** For the requests that come from no client of this server. */
+    private final HeapBudget.Share ofOthers;
+
     private final OpenRequests open = new OpenRequests(IDS);
     private final Map<Terms, MeasuredRequests> measured = new ConcurrentHashMap<>();
 
@@ -69,6 +76,7 @@ public final class ServiceResponses implements AccountBridge {
      */
     public ServiceResponses(Account account, BrokerClock clock, RandomGenerator random, Watch overdue) {
         this.account = account;
+        this.ofOthers = account.heap().newShare();
         this.clock = clock;
         this.overdue = overdue;
         this.start = (MARK + "0".repeat(ID_LENGTH) + '.').getBytes(StandardCharsets.US_ASCII);
@@ -124,11 +132,34 @@ public final class ServiceResponses implements AccountBridge {
         OpenRequest added = new OpenRequest(requester, terms);
         added.measurement = measurement;
         added.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
-        long number = open.add(added, router.random());
+        long number = add(added, request, router);
         if (measurement != null) {
             measuredOn(terms).add(added);
         }
         return number;
+    }
+
+    /** Where the unanswered requests of the sender of {@code request} are counted. */
+    HeapBudget.Share shareOf(Message request) {
+        return request.origin() instanceof HeapBudget.Requester client ? client.openRequests() : ofOthers;
+    }
+
+    private long add(OpenRequest added, Message request, Router router) {
+        added.share = shareOf(request);
+        long number = open.add(added, router.random());
+        sweepLater();
+        return number;
+    }
+
+    /** New requests remove overdue ones too, but a requester that is refused adds none. */
+    private void sweepLater() {
+        if (!awaitsSweep.get() && open.needsSweep() && !awaitsSweep.getAndSet(true)) {
+            overdue.at(clock.nanoTime() + SWEEP_NANOS, router -> {
+                open.sweep(clock.nanoTime());
+                awaitsSweep.set(false);
+                sweepLater();
+            });
+        }
     }
 
     private MeasuredRequests measuredOn(Terms terms) {
@@ -136,12 +167,11 @@ public final class ServiceResponses implements AccountBridge {
     }
 
     /** Returns a subject in this account that forwards the trace events of a request to {@code destination} in the requester's account. */
-    String expectReports(byte[] destination, Account requester, Router router) {
+    String expectReports(Message request, byte[] destination, Account requester, Router router) {
         listen();
         OpenRequest added = new OpenRequest(requester, OF_REPORTS);
         added.replyTo(destination, 0, destination.length, clock.nanoTime());
-        return new String(
-                subjectOf(open.add(added, router.random()), new byte[SUBJECT_LENGTH]), StandardCharsets.US_ASCII);
+        return new String(subjectOf(add(added, request, router), new byte[SUBJECT_LENGTH]), StandardCharsets.US_ASCII);
     }
 
     private void listen() {

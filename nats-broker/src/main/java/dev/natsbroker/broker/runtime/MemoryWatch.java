@@ -15,6 +15,7 @@ public final class MemoryWatch {
     private record Failure(Instant time, Throwable cause) {}
 
     private final BrokerClock clock;
+    private final HeapBudget budget = HeapBudget.ofProcess();
     private volatile @Nullable Failure last;
 
     public MemoryWatch(BrokerClock clock) {
@@ -39,5 +40,10 @@ public final class MemoryWatch {
                 ? null
                 : "memory ran out at " + failure.time() + " (" + failure.cause().getMessage()
                         + "): increase the heap (-Xmx), or lower the limits of memory streams and clients";
+    }
+
+    /** The budget that keeps clients from using up the heap. */
+    public HeapBudget budget() {
+        return budget;
     }
 }

@@ -80,8 +80,8 @@ public final class BrokerRuntime {
         ControlLane control =
                 ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);
         refusals.summarizeOn(control.lane());
-        Accounts accounts = services.add(
-                        new AccountService(options, environment, logins.serverId(), this::clusterName, control))
+        Accounts accounts = services.add(new AccountService(
+                        options, environment, logins.serverId(), this::clusterName, control, memory.budget()))
                 .accounts();
         this.auth = new AuthService(initial, logins, environment, control, this::reloadAccounts);
         Clients clients = new Clients(

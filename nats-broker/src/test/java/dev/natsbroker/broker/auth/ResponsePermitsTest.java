@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.ResponseOptions;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class ResponsePermitsTest {
     }
 
     private ResponsePermits permits(int max, Duration expires) {
-        return new ResponsePermits(new ResponseOptions(max, expires), () -> now);
+        return new ResponsePermits(new ResponseOptions(max, expires), () -> now, HeapBudget.ofProcess());
     }
 
     private static void allow(ResponsePermits permits, String reply) {

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.client;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.runtime.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,10 +20,14 @@ final class BrokerProcess implements AutoCloseable {
     private static final String READY = "READY ";
     private static final String IN_CLUSTER = "--cluster";
 
+    private static final String CONFIGURED = "--configuration=";
+
     private final Process process;
     private final int port;
+    private final int mqttPort;
 
-    private BrokerProcess(Process process, int port) {
+    private BrokerProcess(Process process, int port, int mqttPort) {
+        this.mqttPort = mqttPort;
         this.process = process;
         this.port = port;
     }
@@ -39,6 +45,15 @@ final class BrokerProcess implements AutoCloseable {
     /** Starts one of the cluster {@code C}, without JetStream; {@link #uri} names its port for routes. */
     static BrokerProcess startInCluster(String option) throws IOException {
         return launch(IN_CLUSTER, option);
+    }
+
+    /** Starts one from the text of a configuration, which ends if it runs out of this heap. */
+    static BrokerProcess startWithHeap(String configuration, String heap) throws IOException {
+        return launch(
+                CONFIGURED + configuration,
+                "-Xmx" + heap,
+                "env",
+                "JDK_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1");
     }
 
     /** Starts one that may have only so many files and sockets open. */
@@ -69,7 +84,8 @@ final class BrokerProcess implements AutoCloseable {
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(READY)) {
-                return new BrokerProcess(process, Integer.parseInt(line.substring(READY.length())));
+                String[] words = line.split(" ", -1);
+                return new BrokerProcess(process, Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             }
         }
         throw new IOException(
@@ -82,12 +98,26 @@ final class BrokerProcess implements AutoCloseable {
         var options = BrokerOptions.builder().host("127.0.0.1").port(0);
         if (isInCluster) {
             options.cluster(cluster -> cluster.name("C").host("127.0.0.1").port(-1));
+        } else if (arguments[0].startsWith(CONFIGURED)) {
+            options = ConfigLoader.ofProcess(MappingCheck.NONE)
+                    .loadText(arguments[0].substring(CONFIGURED.length()), options.build())
+                    .options()
+                    .toBuilder();
         } else {
             options.jetStream(js -> js.enabled(true).storeDirectory(Path.of(arguments[0])));
         }
         NatsBroker broker = NatsBroker.start(options.build());
-        System.out.println(READY + (isInCluster ? broker.clusterUri() : broker.clientUri()).getPort());
+        System.out.println(READY + (isInCluster ? broker.clusterUri() : broker.clientUri()).getPort() + " "
+                + (arguments[0].startsWith(CONFIGURED) ? broker.mqttPort() : 0));
         broker.awaitStopped(null);
+    }
+
+    int port() {
+        return port;
+    }
+
+    int mqttPort() {
+        return mqttPort;
     }
 
     String uri() {

@@ -2,12 +2,13 @@ package dev.natsbroker.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InterestMemoryTest {
-    private final InterestMemory memory = new InterestMemory(100);
+    private final InterestMemory memory = new InterestMemory(100, HeapBudget.ofProcess());
     private final List<String> ended = new ArrayList<>();
     private final InterestMemory.Share large = memory.newShare(error -> ended.add("large"));
     private final InterestMemory.Share small = memory.newShare(error -> ended.add("small"));

@@ -27,6 +27,8 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
@@ -253,7 +255,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 new LeafRules(
                         wanted,
                         allowed.publish(),
-                        ResponsePermits.of(announced, nodes.host().clock()),
+                        ResponsePermits.of(announced, nodes.host().clock(), budgetOfPermits()),
                         nodes.extension().keptApart(account, isExtended),
                         account.isSystem(),
                         said.is("is_hub"))));
@@ -359,5 +361,10 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         authentication.end();
         events.ended(reason);
         super.ended(reason);
+    }
+
+    /** They are replaced with the rules and never closed, so they have a small budget of their own. */
+    private static HeapBudget budgetOfPermits() {
+        return new HeapBudget(ProcessMemory.heapMax() / 8);
     }
 }

@@ -254,6 +254,11 @@ public final class ClusterMember implements MetaGroup.Listener {
                             key.name(),
                             stream == null ? List.of() : stream.config().subjects(),
                             stream != null && stream.config().allowMsgSchedules());
+            account.heap()
+                    .countStream(
+                            key.name(),
+                            stream == null ? null : stream.config(),
+                            stream != null && stream.assignment().servers().contains(cluster.self()));
         }
     }
 

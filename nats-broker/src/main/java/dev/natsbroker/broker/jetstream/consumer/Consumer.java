@@ -301,6 +301,7 @@ public final class Consumer implements StreamListener {
         } else if (end == Delivery.End.DRAINED || end == Delivery.End.NO_RECEIVER) {
             requests.drained();
         }
+        context.heap.countPending();
         progress.endRound(now);
     }
 
@@ -539,6 +540,7 @@ public final class Consumer implements StreamListener {
         }
         context.misses.report();
         context.isOpen = false;
+        context.heap.countPending();
         interests.unsubscribe();
         context.stream.removeListener(this);
         readRetry.cancel();

@@ -45,6 +45,7 @@ final class ConsumerContext {
     final ProgressTracker progress;
     final Misses misses;
     final WithheldMessages withheld = new WithheldMessages();
+    final ConsumerHeap heap;
 
     /** Whether the stream reports each matching message that it stores, and no others. */
     boolean isIndexed;
@@ -76,6 +77,7 @@ final class ConsumerContext {
         this.nuid = new Nuid(random);
         this.progress = new ProgressTracker(clock, state);
         this.misses = new Misses(this);
+        this.heap = new ConsumerHeap(this);
         this.config = config;
         this.maxAckPending = ParallelKeys.maxAckPendingOf(config);
         this.filter = stream.filters().filterOf(config.filters());

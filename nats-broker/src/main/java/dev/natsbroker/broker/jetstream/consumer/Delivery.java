@@ -32,6 +32,7 @@ final class Delivery {
 
     private static final int SMALL_BYTES = 512;
     private static final long TOO_LARGE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long HEAP_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** For the pull requests of an MQTT shared subscription. Its {@code max_ack_pending} is that of one member, who could use it up. */
     private static final int SHARED_PENDING_MAX = 100_000;
@@ -347,6 +348,9 @@ final class Delivery {
         if (order != null) {
             return peekDeferred(order) ? null : peekAdmitted(order);
         }
+        if (!context.heap.admitsPending()) {
+            return awaitHeap();
+        }
         return context.cursor.peek(context.stream.committed(), message) == 0 ? End.DRAINED : null;
     }
 
@@ -374,6 +378,9 @@ final class Delivery {
     /** Finds the next new message whose key is below its limit, and defers those before it. */
     private @Nullable End peekAdmitted(KeyOrder order) {
         for (int i = 0; i < ROUND; i++) {
+            if (!context.heap.admitsPending()) {
+                return awaitHeap();
+            }
             long sequence = context.cursor.peek(context.stream.committed(), message);
             if (sequence == 0) {
                 return End.DRAINED;
@@ -390,6 +397,13 @@ final class Delivery {
             context.cursor.pass(sequence);
         }
         return End.YIELDED;
+    }
+
+    /** An ack begins a round, but heap that others free does not. */
+    private End awaitHeap() {
+        push.stalledOnPending();
+        replayTimer.in(HEAP_RETRY_NANOS);
+        return End.STALLED;
     }
 
     private boolean isAgain() {

@@ -31,7 +31,7 @@ final class PullRequests {
     private final StatusMessages statuses;
     private final PriorityGroup group;
     private final PendingCount pendingCount;
-    private final RequestRing ring = new RequestRing();
+    private final RequestRing ring;
     private final Turns turns = new Turns();
     private final RecentRequests recent = new RecentRequests();
     private final ResettableTimer alarm;
@@ -44,6 +44,7 @@ final class PullRequests {
 
     PullRequests(ConsumerContext context, StatusMessages statuses, PriorityGroup group, PendingCount pendingCount) {
         this.context = context;
+        this.ring = new RequestRing(context.heap);
         this.statuses = statuses;
         this.group = group;
         this.pendingCount = pendingCount;
@@ -149,6 +150,9 @@ final class PullRequests {
             return rejection;
         }
         long maxWaiting = config.isPush() ? SHARED_WAITING_MAX : config.maxWaiting();
+        if (!context.heap.admitsRequest()) {
+            maxWaiting = Math.min(maxWaiting, ring.size());
+        }
         boolean isFull = ring.size() >= maxWaiting;
         if (isFull && nowNanos - lastCheckNanos > FULL_CHECK_NANOS) {
             check(false, nowNanos);

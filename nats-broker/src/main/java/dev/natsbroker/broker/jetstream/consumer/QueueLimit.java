@@ -103,6 +103,11 @@ final class QueueLimit implements QueueSpace.Queue {
     }
 
     @Override
+    public long keptMessages(QueueSpace.Unit unit) {
+        return isLimitedIn(unit) ? pendingCount.value() + context.ackPending() : 0;
+    }
+
+    @Override
     public void cutTo(long size, QueueSpace.Unit unit) {
         if (trimmer != null && isLimitedIn(unit)) {
             trimmer.cutTo(size, unit);

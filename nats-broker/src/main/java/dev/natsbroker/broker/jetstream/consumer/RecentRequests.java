@@ -8,12 +8,19 @@ import java.util.stream.IntStream;
 final class RecentRequests {
 
     private static final int SIZE = 32;
+
+    /** Longer texts would multiply the heap of a consumer. */
+    private static final int LENGTH_MAX = 192;
+
     private static final PullRequest[] NONE = {};
 
     private PullRequest[] requests = NONE;
     private int next;
 
     void add(PullRequest request) {
+        if (request.reply.length + request.pin.length() + request.asked.group.length() > LENGTH_MAX) {
+            return;
+        }
         if (requests == NONE) { // a push consumer never needs them
             requests = new PullRequest[SIZE];
         }

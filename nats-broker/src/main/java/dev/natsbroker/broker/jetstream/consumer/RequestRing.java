@@ -4,11 +4,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Waiting pull requests in the order in which they are served. Owned by the lane. */
 final class RequestRing {
+    private static final long REQUEST_BYTES = 220;
+
+    private final ConsumerHeap heap;
     private @Nullable PullRequest head;
     private @Nullable PullRequest tail;
     private int size;
     private int oneShots;
     private int askingForPacks;
+    private long bytes;
+
+    RequestRing(ConsumerHeap heap) {
+        this.heap = heap;
+    }
 
     int size() {
         return size;
@@ -48,7 +56,7 @@ final class RequestRing {
     /** Moves a request after all others, or after the others of its priority. */
     void requeue(PullRequest request, boolean byPriority) {
         if (size > 1) {
-            remove(request);
+            unlink(request);
             if (byPriority) {
                 addByPriority(request);
             } else {
@@ -58,6 +66,11 @@ final class RequestRing {
     }
 
     void remove(PullRequest request) {
+        unlink(request);
+        heap.countRequests(bytes);
+    }
+
+    private void unlink(PullRequest request) {
         PullRequest before = request.previous;
         PullRequest successor = request.next;
         if (before == null) {
@@ -73,6 +86,7 @@ final class RequestRing {
         request.next = null;
         request.previous = null;
         size--;
+        bytes -= bytesOf(request);
         oneShots -= request.asked.noWait ? 1 : 0;
         askingForPacks -= request.asked.packBytes > 0 ? 1 : 0;
     }
@@ -92,7 +106,13 @@ final class RequestRing {
             successor.previous = request;
         }
         size++;
+        bytes += bytesOf(request);
+        heap.countRequests(bytes);
         oneShots += request.asked.noWait ? 1 : 0;
         askingForPacks += request.asked.packBytes > 0 ? 1 : 0;
+    }
+
+    private static long bytesOf(PullRequest request) {
+        return REQUEST_BYTES + request.reply.length + request.asked.id.length() + request.asked.group.length();
     }
 }

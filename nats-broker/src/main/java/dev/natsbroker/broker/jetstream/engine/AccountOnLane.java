@@ -19,6 +19,7 @@ import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.routing.ApiGuard;
 import dev.natsbroker.broker.routing.GuardedPublisher;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -239,6 +240,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public @Nullable ClusterInfo cluster() {
         return replicas.servers.get();
+    }
+
+    @Override
+    public HeapBudget heap() {
+        return account.heap();
     }
 
     @Override

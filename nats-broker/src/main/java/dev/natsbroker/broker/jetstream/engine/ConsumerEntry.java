@@ -24,9 +24,16 @@ import java.util.List;
  */
 public final class ConsumerEntry {
     private final Consumer consumer;
+    private long heapBytes;
 
     ConsumerEntry(Consumer consumer) {
         this.consumer = consumer;
+    }
+
+    /** Sets what it counts for in {@code heap}. */
+    void countIn(AssetHeap heap, long bytes) {
+        heap.addConsumers(bytes - heapBytes);
+        heapBytes = bytes;
     }
 
     /** The consumer itself. */

@@ -118,7 +118,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private static JetStream open(JetStreamSetup setup) throws IOException {
         StoreRoot root = StoreRoot.open(setup.disk(), setup.options().dataDirectory());
         StoreEncryption.Opened opened = openEncryption(setup, root);
-        MessageHeap heap = MessageHeap.ofProcess();
+        MessageHeap heap = MessageHeap.ofProcess(setup.laneFactory().memory().budget());
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);
         StartReport.print(setup.log(), setup.options(), sizes, root.path(), opened.cipher());
         sizes.warnIfBeyond(heap, setup.log());

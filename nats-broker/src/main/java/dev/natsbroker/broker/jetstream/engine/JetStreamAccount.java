@@ -51,6 +51,7 @@ public final class JetStreamAccount {
     private final RegistryContext context;
     private final Account account;
     private final AccountResources resources;
+    private final AssetHeap heap;
     private final Map<String, StreamEntry> streams = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
     private final PendingChanges changes = new PendingChanges(runner());
     private final StreamRestores restores = new StreamRestores(this);
@@ -63,6 +64,7 @@ public final class JetStreamAccount {
     public JetStreamAccount(RegistryContext context, Account account, JetStreamAccountOptions limits) {
         this.context = context;
         this.account = account;
+        this.heap = new AssetHeap(account.heap());
         this.resources = new AccountResources(limits, context.usage());
     }
 
@@ -79,6 +81,11 @@ public final class JetStreamAccount {
     /** What all registries share. */
     public RegistryContext context() {
         return context;
+    }
+
+    /** What its streams and consumers hold of the heap. */
+    public AssetHeap heap() {
+        return heap;
     }
 
     /** Limits and usage; thread-safe. */
@@ -118,6 +125,7 @@ public final class JetStreamAccount {
      */
     void disable() {
         isDisabled = true;
+        heap.forgetStreams();
         unsubscribeAcks.run();
         restores.abortAll();
     }
@@ -258,6 +266,7 @@ public final class JetStreamAccount {
     private void reserve(StreamConfig config, long before) {
         if (!context.isClustered()) {
             resources.reserve(config, before);
+            heap.countStream(config.name(), streams.containsKey(config.name()) && !isDisabled ? config : null, true);
         }
     }
 

@@ -76,6 +76,10 @@ final class RestoreChecks {
                 throw rejection("failed to add consumer " + Subjects.quote(consumer.getKey()) + ": " + e.error());
             }
         }
+        account.heap()
+                .requireRoomForConsumers(accepted.stream()
+                        .mapToLong(config -> AssetHeap.bytesOf(config, stream.numReplicas() > 1))
+                        .sum());
     }
 
     /** A consumer whose own tier the account lacks counts in that of its stream: the archive may be of another account. */

@@ -97,6 +97,7 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         } else if (config.maxBytes() > Math.max(0, before.maxBytes())) {
             requireReservable(config, AccountResources.reservationOf(before));
         }
+        account.heap().requireRoom(config, before);
     }
 
     private void requireBelowMaxStreams(StreamConfig config) {

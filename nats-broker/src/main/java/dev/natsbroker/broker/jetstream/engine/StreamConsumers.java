@@ -133,6 +133,16 @@ public final class StreamConsumers {
         consumers.put(consumer.name(), consumer);
         visible += consumer.config().direct() ? 0 : 1;
         entry.account().resources().addConsumer();
+        consumer.countIn(entry.account().heap(), heapBytesOf(consumer.config()));
+    }
+
+    private long heapBytesOf(ConsumerConfig config) {
+        return AssetHeap.bytesOf(config, stream.host().isReplicated());
+    }
+
+    private void release(ConsumerEntry consumer) {
+        consumer.countIn(entry.account().heap(), 0);
+        entry.account().resources().removeConsumer();
     }
 
     /** Creates a consumer that continues from its archived state. */
@@ -242,6 +252,7 @@ public final class StreamConsumers {
             WorkQueueRules.checkNew(config, stream.config(), configsThatMayOverlap(config));
         }
         ConsumerChecks.requireValidLength(config);
+        entry.account().heap().requireRoomForConsumers(heapBytesOf(config));
         String name = wantedName.isEmpty() ? freeName() : wantedName;
         ConsumerEntry consumer = context()
                 .consumers()
@@ -291,7 +302,9 @@ public final class StreamConsumers {
         if (!config.equals(consumer.config())) {
             boolean wasDirect = consumer.config().direct();
             List<String> ended = ExtensionUpdates.endedBy(stream.config(), consumer.name(), consumer.config(), config);
+            entry.account().heap().requireRoomForConsumers(heapBytesOf(config) - heapBytesOf(consumer.config()));
             consumer.update(config);
+            consumer.countIn(entry.account().heap(), heapBytesOf(config));
             warnOf(ended, "consumer", entry.name() + " > " + consumer.name());
             visible += Boolean.compare(wasDirect, consumer.config().direct());
         }
@@ -431,7 +444,7 @@ public final class StreamConsumers {
         }
         changed = Math.max(changed, consumer.position());
         visible -= consumer.config().direct() ? 0 : 1;
-        entry.account().resources().removeConsumer();
+        release(consumer);
     }
 
     /** Stops the stream and its consumers, and discards their in-memory state. */
@@ -441,7 +454,7 @@ public final class StreamConsumers {
             stream.stop(false);
         } finally {
             stream.usage().release();
-            consumers.values().forEach(each -> entry.account().resources().removeConsumer());
+            consumers.values().forEach(this::release);
             consumers.clear();
             visible = 0;
         }

@@ -494,6 +494,16 @@ public final class PendingMessages {
         slots[hole] = 0;
     }
 
+    /** The number of entries for which it has allocated. */
+    public int capacity() {
+        return sequences.length;
+    }
+
+    /** Whether the next entry doubles the capacity. */
+    public boolean isAtCapacity() {
+        return size == sequences.length;
+    }
+
     private void grow() {
         int capacity = Math.max(FIRST_CAPACITY, sequences.length * 2);
         sequences = Arrays.copyOf(sequences, capacity);

@@ -51,6 +51,9 @@ public final class ProducerTable {
     static final int PRODUCERS_MAX = 10_000;
     static final int RUNS_MAX = 200_000;
 
+    private static final long PRODUCER_HEAP_BYTES = 300;
+    private static final long RUN_HEAP_BYTES = 48;
+
     private static final byte TABLE = 1;
     private static final byte RUN = 2;
     private static final byte CLOSE = 3;
@@ -108,6 +111,11 @@ public final class ProducerTable {
     public void resume() {
         mayExtend = false;
         producers.values().forEach(producer -> producer.isActive = true);
+    }
+
+    /** About the heap that it takes. */
+    public long heapBytes() {
+        return producers.size() * PRODUCER_HEAP_BYTES + runs * RUN_HEAP_BYTES;
     }
 
     /** Whether it knows no producer. */

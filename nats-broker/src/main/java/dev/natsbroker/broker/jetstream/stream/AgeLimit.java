@@ -103,6 +103,12 @@ final class AgeLimit {
         }
     }
 
+    /** The heap of the deadlines, after those of removed messages are dropped if they are many. */
+    long heapBytes() {
+        forgetGone();
+        return ttls.heapBytes();
+    }
+
     private void forgetGone() {
         if (ttls.size() > 2 * store.messages() + GONE_MAX) {
             ttls.retain(store::has);

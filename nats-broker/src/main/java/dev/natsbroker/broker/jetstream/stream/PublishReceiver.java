@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.stream.check.TraceErrors;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -33,6 +34,7 @@ final class PublishReceiver implements LaneReceiver {
     private final StreamCommit commit;
     private final StreamRate rate;
     private final UncommittedPublishes uncommitted;
+    private final SpaceWait spaceWait;
     private final PublishHandover handover;
     private final IncomingMessage incoming = new IncomingMessage();
     private boolean isFailureLogged;
@@ -44,7 +46,8 @@ final class PublishReceiver implements LaneReceiver {
             StreamBatches batches,
             PublishChecks checks,
             MessageIds ids,
-            StreamCommit commit) {
+            StreamCommit commit,
+            StreamListeners listeners) {
         this.context = context;
         this.store = context.store();
         this.ingest = ingest;
@@ -54,6 +57,7 @@ final class PublishReceiver implements LaneReceiver {
         this.ids = ids;
         this.commit = commit;
         this.rate = new StreamRate(context);
+        this.spaceWait = new SpaceWait(context, checks.queueSpace(), listeners, commit, this::storeNow);
         this.uncommitted =
                 new UncommittedPublishes(commit, context.services().lane().timers());
         this.handover = new PublishHandover(context, commit, uncommitted, this::store);
@@ -92,7 +96,17 @@ final class PublishReceiver implements LaneReceiver {
         return handover;
     }
 
+    SpaceWait spaceWait() {
+        return spaceWait;
+    }
+
     private void store(Message message) {
+        if (!spaceWait.holds(message)) {
+            storeNow(message);
+        }
+    }
+
+    private void storeNow(Message message) {
         if (context.isActive()) {
             incoming.take(message, context.host().verifiesSenderOf(message));
             ingest.transform(incoming);

@@ -86,7 +86,7 @@ public final class Stream {
         this.times = new MessageTimes(context);
         this.ids = new MessageIds(context, times);
         this.producerKeys = new ProducerKeys(context);
-        this.usage = new UsageReport(context);
+        this.usage = new UsageReport(context, this::tableBytes);
         this.commit = new StreamCommit(context, usage, listeners);
 
         this.purges = new StreamPurges(context, commit, usage, listeners, this::purging);
@@ -103,7 +103,7 @@ public final class Stream {
         this.batches = new StreamBatches(context, quota, checks, ids, ingest, commit, usage);
 
         var stamped = new StampedIngest(context, producerKeys, ingest, checks, ids, commit);
-        this.receiver = new PublishReceiver(context, ingest, stamped, batches, checks, ids, commit);
+        this.receiver = new PublishReceiver(context, ingest, stamped, batches, checks, ids, commit, listeners);
         this.subscriptions = new StreamSubscriptions(context, receiver, commit);
         this.origins = new StreamOrigins(context, ingest, commit, usage, subscriptions::answerForOrigin);
         this.operations =
@@ -120,6 +120,13 @@ public final class Stream {
     @Override
     public int hashCode() {
         return hash;
+    }
+
+    private long tableBytes() {
+        return age.heapBytes()
+                + schedules.heapBytes()
+                + ids.heapBytes()
+                + store().producers().heapBytes();
     }
 
     // Expiry and schedules are effects of a message and also produce messages, so they are built before the ingest.
@@ -240,6 +247,7 @@ public final class Stream {
         context.close();
         subscriptions.closeDirect();
         receiver.handover().stop(deleted, subscriptions::closeSubjects);
+        receiver.spaceWait().stop(receiver::receive);
         age.stop();
         ids.stop();
         producerKeys.stop();
@@ -453,12 +461,14 @@ public final class Stream {
             origins.removed(sequence);
             schedules.removed(sequence, subject, subjectOffset, subjectLength);
             listeners.removed(sequence, subject, subjectOffset, subjectLength, bytes);
+            receiver.spaceWait().retrySoon();
         }
 
         @Override
         public void purged(byte[] filter, long fromSequence, long toSequence) {
             schedules.purged(filter, fromSequence, toSequence);
             purges.notifyConsumers(filter, fromSequence, toSequence);
+            receiver.spaceWait().retrySoon();
         }
     }
 }

@@ -18,6 +18,11 @@ final class TtlDeadlines {
         return size;
     }
 
+    /** The arrays may be half empty, and are copied when they grow. */
+    long heapBytes() {
+        return 5L * Long.BYTES * size;
+    }
+
     /** The earliest deadline, {@link Long#MAX_VALUE} if there is none. */
     long next() {
         return size == 0 ? Long.MAX_VALUE : deadlines[0];
@@ -89,6 +94,8 @@ final class TtlDeadlines {
             }
         }
         size = kept;
+        deadlines = Arrays.copyOf(deadlines, Math.max(FIRST_CAPACITY, Math.min(deadlines.length, 2 * kept)));
+        sequences = Arrays.copyOf(sequences, deadlines.length);
         for (int i = size / 2 - 1; i >= 0; i--) {
             place(i, deadlines[i], sequences[i]);
         }

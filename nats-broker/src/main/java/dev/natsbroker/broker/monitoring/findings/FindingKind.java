@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum FindingKind {
     SERVER_NOT_READY("servers"),
     SERVER_OUT_OF_MEMORY("servers"),
+    SERVER_HEAP("servers"),
     INTERNAL_ERROR("servers"),
     SERVER_TOO_OLD("servers"),
     SERVER_MISSING("servers"),

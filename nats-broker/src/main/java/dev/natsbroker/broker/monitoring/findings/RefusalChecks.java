@@ -54,6 +54,7 @@ record RefusalChecks(Inspection inspection) {
             case ACCOUNT_EXPIRED, ACCOUNT_NOT_LOADED -> Rule.once(FindingKind.ACCOUNT_UNAVAILABLE);
             case AUTH_CALLOUT_ABSENT -> Rule.outage(FindingKind.AUTH_CALLOUT_FAILING);
             case AUTH_CALLOUT_FAILED -> Rule.repeated(FindingKind.AUTH_CALLOUT_FAILING);
+            case HEAP_LIMIT -> Rule.once(FindingKind.REQUESTS_REFUSED);
             case SLOW_CONSUMER -> Rule.once(FindingKind.CLIENT_DROPPED);
             case PUBLISH_DENIED, SUBSCRIPTION_DENIED, DELIVERY_DENIED, INDIRECT_PUBLISH_DENIED ->
                 Rule.once(FindingKind.PERMISSION_DENIED);

@@ -1,8 +1,12 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import java.util.Comparator;
 
 /** Checks the process, and the limits of connections. */
 record ServerChecks(Inspection inspection) {
@@ -24,6 +28,7 @@ record ServerChecks(Inspection inspection) {
                     .because(memory + '.')
                     .remedy("Give it more memory, or lower max_memory_store and max_pending, and restart it."));
         }
+        heap(view);
         unclustered(view);
         connections(
                 inspection.server(),
@@ -35,6 +40,30 @@ record ServerChecks(Inspection inspection) {
                     account.connections() + account.elsewhere().total(),
                     account.limits().maxConnections());
         }
+    }
+
+    private void heap(BrokerView view) {
+        HeapBudget budget = view.accounts().heap();
+        long total = budget.total();
+        if (total < budget.limit() - budget.limit() / 20) {
+            return;
+        }
+        String largest = view.clients().open().stream()
+                .max(Comparator.comparingLong(client -> client.heap().held()))
+                .filter(client -> client.heap().held() > total / 10)
+                .map(ServerChecks::holding)
+                .orElse("");
+        inspection.add(inspection
+                .server()
+                .warning(FindingKind.SERVER_HEAP, "is short of heap")
+                .because("It keeps " + (total >> 20)
+                        + " MiB for clients, streams and consumers, and refuses the largest holders from "
+                        + (budget.limit() >> 20) + " MiB on." + largest)
+                .remedy(RefusalCause.HEAP_LIMIT.remedy()));
+    }
+
+    private static String holding(ClientConnection client) {
+        return " " + (client.heap().held() >> 20) + " MiB are for " + client.party() + '.';
     }
 
     /** A problem if servers are missing, because those with JetStream are rejected. */

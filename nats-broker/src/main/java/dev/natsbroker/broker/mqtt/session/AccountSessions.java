@@ -47,7 +47,7 @@ public final class AccountSessions {
         this.domain = StoreDomain.of(loop.options(), account.name());
         this.peers = new SessionPeers(account, self, domain, loop.options().hasOtherServers());
         this.sweeperLoop = loop;
-        this.quota = new SessionQuota(loop.clients().clock().nanoTime());
+        this.quota = new SessionQuota(loop.clients().clock().nanoTime(), account.heap());
         this.sweeper = new SessionSweeper(this, storesOn(loop), settler);
         peers.serve(storesOn(loop), this);
         storesOn(loop).onStreamDeleted(sweeper::forget);

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.RecordStore;
 import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,9 @@ import java.util.concurrent.atomic.AtomicReference;
 final class SessionQuota {
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The entries of a kept session here and in the sweeper. */
+    private static final int SESSION_BYTES = 250;
+
     /** The sessions that have begun on this server in the minute from {@code startNanos} on. */
     private record Minute(long startNanos, long sessions) {
         Minute plusOne(long nowNanos) {
@@ -37,12 +41,14 @@ final class SessionQuota {
     private final Map<String, Integer> filtersByKey = new ConcurrentHashMap<>();
     private final AtomicLong filters = new AtomicLong();
     private final AtomicReference<Minute> minute = new AtomicReference<>(new Minute(0, 0));
+    private final HeapBudget.Share heap;
     private volatile boolean hasRefused;
 
     /** Owned by the sweeper's loop. */
     private long recountedNanos;
 
-    SessionQuota(long nowNanos) {
+    SessionQuota(long nowNanos, HeapBudget budget) {
+        this.heap = budget.newShare();
         this.recountedNanos = nowNanos;
     }
 
@@ -51,12 +57,23 @@ final class SessionQuota {
         if (!isKept) {
             remove(key);
         } else {
-            filters.addAndGet((long) count - Objects.requireNonNullElse(filtersByKey.put(key, count), 0));
+            Integer before = filtersByKey.put(key, count);
+            filters.addAndGet((long) count - Objects.requireNonNullElse(before, 0));
+            heap.add(before == null ? SESSION_BYTES : 0);
         }
     }
 
     private void remove(String key) {
-        filters.addAndGet(-Objects.requireNonNullElse(filtersByKey.remove(key), 0));
+        Integer before = filtersByKey.remove(key);
+        if (before != null) {
+            filters.addAndGet(-before);
+            heap.add(-SESSION_BYTES);
+        }
+    }
+
+    /** Counts the client ids that the sweeper keeps; negative when it drops them. */
+    void holdClientIds(long bytes) {
+        heap.add(bytes);
     }
 
     /** The records are about to be read anew. */
@@ -77,6 +94,11 @@ final class SessionQuota {
                     "the account may keep " + options.get(MqttKeys.MAX_SESSIONS)
                             + " sessions: raise mqtt max_sessions, or end unused ones");
         }
+        if (!heap.admits(SESSION_BYTES)) {
+            hasRefused = true;
+            throw refusal(
+                    loop, heap.shortage("the account's kept sessions") + ": raise the heap (-Xmx), or end unused ones");
+        }
         long now = loop.clients().clock().nanoTime();
         if (exceeds(
                 minute.updateAndGet(last -> last.plusOne(now)).sessions,
@@ -86,7 +108,7 @@ final class SessionQuota {
                     "the account may begin " + options.get(MqttKeys.MAX_NEW_SESSIONS_PER_MINUTE)
                             + " kept sessions in a minute: raise mqtt max_new_sessions_per_minute, or reuse client ids");
         }
-        filtersByKey.putIfAbsent(key, 0);
+        heap.add(filtersByKey.putIfAbsent(key, 0) == null ? SESSION_BYTES : 0);
     }
 
     private static PacketException refusal(MqttLoop loop, String problem) {

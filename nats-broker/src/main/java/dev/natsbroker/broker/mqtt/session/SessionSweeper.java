@@ -8,6 +8,7 @@ import dev.natsbroker.broker.runtime.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -112,15 +113,22 @@ final class SessionSweeper {
 
     /** The stream is out of reach. It may be a new one next time, and it may be this server that is cut off from the others. */
     void forget() {
-        watched.clear();
+        List.copyOf(watched.keySet()).forEach(this::unwatch);
         sessions.quota().clear();
         missedPings.clear();
         revision = 0;
     }
 
+    private void unwatch(String key) {
+        Watched gone = watched.remove(key);
+        if (gone != null) {
+            sessions.quota().holdClientIds(-gone.clientId.length());
+        }
+    }
+
     private void note(RecordStore.Versioned stored) {
         revision = stored.revision();
-        watched.remove(stored.key());
+        unwatch(stored.key());
         SessionState state;
         try {
             state = stored.json().isEmpty()
@@ -142,6 +150,7 @@ final class SessionSweeper {
             lease.writtenElsewhere(revision, state == null ? null : state.user);
         }
         if (state != null && state.dueMillis() != Long.MAX_VALUE) {
+            sessions.quota().holdClientIds(state.id.length());
             watched.put(
                     stored.key(),
                     new Watched(state.id, revision, isOurs ? self : SessionPeers.ownerOf(state), state.dueMillis()));
@@ -182,7 +191,7 @@ final class SessionSweeper {
         settler.accept(lease, session.revision);
         return lease.released.thenRun(() -> {
             if (lease.isLoaded() && lease.revision() != session.revision) {
-                watched.remove(lease.key); // the next scan finds what has replaced it
+                unwatch(lease.key); // the next scan finds what has replaced it
             }
         });
     }

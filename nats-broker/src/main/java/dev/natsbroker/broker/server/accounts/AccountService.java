@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server.accounts;
 
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -22,9 +23,10 @@ public final class AccountService implements Service {
             Environment environment,
             String serverId,
             Supplier<@Nullable String> clusterName,
-            ControlLane control) {
+            ControlLane control,
+            HeapBudget heap) {
         String serverName = Objects.requireNonNullElse(options.identity().serverName(), serverId);
-        this.setup = new AccountSetup(options, environment.random());
+        this.setup = new AccountSetup(options, environment.random(), heap);
         this.sharing = new Sharing(
                 setup.accounts(),
                 environment.clock(),

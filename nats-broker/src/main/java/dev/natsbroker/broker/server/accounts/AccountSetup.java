@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.MappingOptions;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,8 @@ final class AccountSetup {
     private final Accounts accounts;
     private final RandomGenerator random;
 
-    AccountSetup(BrokerOptions options, RandomGenerator random) {
-        this.accounts = new Accounts(options.effectiveSystemAccount());
+    AccountSetup(BrokerOptions options, RandomGenerator random, HeapBudget heap) {
+        this.accounts = new Accounts(options.effectiveSystemAccount(), heap);
         this.random = random;
         apply(options);
     }

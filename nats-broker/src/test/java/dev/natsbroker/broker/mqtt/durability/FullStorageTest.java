@@ -8,13 +8,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
 import dev.natsbroker.broker.runtime.Await;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -111,6 +115,77 @@ class FullStorageTest {
         int first = Integer.parseInt(take(device, 1).get(0));
         assertThat(first).isBetween(81, 90);
         assertThat(take(device, 100 - first)).endsWith("100");
+    }
+
+    /** Sends numbered messages of different sizes in one write, in the version that cannot be told of a refusal. */
+    private MqttTestClient burst(int count, int qos) {
+        MqttTestClient publisher = server.connect(MqttTestClient.V3, clean("burst"), false);
+        ByteArrayOutputStream packets = new ByteArrayOutputStream();
+        for (int id = 1; id <= count; id++) {
+            packets.writeBytes(
+                    message("a", id + " ".repeat(id % 7 * 50)).qos(qos).toPacket(MqttTestClient.V3, id));
+        }
+        publisher.send(packets.toByteArray());
+        return publisher;
+    }
+
+    private static List<Integer> numbers(MqttTestClient device, long count) {
+        return take(device, (int) count).stream()
+                .map(text -> Integer.valueOf(text.strip()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max_msgs, 20, 1", "max_msgs, 20, 2", "max_msgs, 200, 1", "max_bytes, 10000, 1", "account, 20000, 1"})
+    void shouldKeepTheEndOfABurstForAnAbsentDevice(String key, int max, int qos) {
+        limit(key.equals("account") ? Limit.ACCOUNT : Limit.STREAM, max);
+        server.start();
+        leave("absent", "a");
+        if (!key.equals("account")) {
+            limitStream(key, max);
+        }
+
+        MqttTestClient publisher = burst(500, qos);
+
+        IntStream.rangeClosed(1, 500)
+                .forEach(id -> publisher.expect(qos == 1 ? TestPacket.Type.PUBACK : TestPacket.Type.PUBREC, id));
+        MqttTestClient device = server.resumeSession("absent");
+        int first = numbers(device, 1).get(0);
+        assertThat(first).isGreaterThan(300);
+        assertThat(numbers(device, 500 - first)).isSorted().endsWith(500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max_msgs, 20", "max_bytes, 10000"})
+    void shouldSlowABurstToThePaceOfAConnectedDevice(String key, int max) {
+        server.start();
+        MqttTestClient device = server.subscriber("present", "a", 1);
+        server.publish("a", 1, "0");
+        take(device, 1);
+        limitStream(key, max);
+
+        MqttTestClient publisher = burst(300, 1);
+
+        assertThat(numbers(device, 300)).isSorted().doesNotHaveDuplicates();
+        IntStream.rangeClosed(1, 300).forEach(id -> publisher.expect(TestPacket.Type.PUBACK, id));
+    }
+
+    @Test
+    void shouldRefuseAPublishIfNoSessionMakesSpace() {
+        server.mqtt("js_api_timeout: 1h").start();
+        MqttTestClient silent = server.subscriber("silent", "a", 1);
+        server.publish("a", 1, "1", "2");
+        silent.expect(TestPacket.Type.PUBLISH);
+        silent.expect(TestPacket.Type.PUBLISH);
+        limitStream("max_msgs", 2);
+        MqttTestClient publisher = server.newSession(clean(""));
+
+        publisher.send(message("a", "3").qos(1), 1);
+        server.advanceUntil(
+                "the refusal", () -> server.warnings().stream().anyMatch(line -> line.contains("not stored")));
+
+        assertThat(publisher.expect(TestPacket.Type.PUBACK, 1).code()).isEqualTo(0x97);
+        assertThat(publisher.publish("a", "4", 1)).as("without waiting again").isEqualTo(0x97);
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Devices stay on their servers while the leader of the streams changes, in real time. */
 @Tag("full")
@@ -72,6 +73,35 @@ class MqttLeaderChangeTest {
                         .mapToObj(Integer::toString)
                         .toList());
         assertThat(take(servers.get(0).subscriber("late", "t/state", 1), 1)).containsExactly(Integer.toString(sent));
+    }
+
+    @Test
+    void shouldKeepABurstThatWaitsForSpaceOverAStepDown() {
+        MqttTestClient subscriber = servers.get(0).subscriber("subscriber", "t/#", 1);
+        ObjectNode config = (ObjectNode) servers.get(0).streamInfo("$MQTT_msgs").path("config");
+        Await.success(
+                () -> "the limit",
+                () -> servers.get(0)
+                        .api(
+                                "STREAM.UPDATE.$MQTT_msgs",
+                                config.put("max_msgs", 20).toString())
+                        .required("config"));
+        subscriber.disconnect();
+        MqttTestClient publisher = servers.get(1).connect(MqttTestClient.V3, clean("publisher"), false);
+
+        IntStream.rangeClosed(1, 500)
+                .forEach(id ->
+                        publisher.send(message("t/event", Integer.toString(id)).qos(1), id));
+        Await.success(
+                () -> "a step-down",
+                () -> servers.get(0)
+                        .api("STREAM.LEADER.STEPDOWN.$MQTT_msgs", "")
+                        .required("success"));
+
+        IntStream.rangeClosed(1, 500).forEach(id -> publisher.expect(PUBACK, id));
+        publisher.publish("t/end", "end", 1);
+        assertThat(List.copyOf(lastCopies(servers.get(0).resumeSession("subscriber"))))
+                .endsWith("499", "500");
     }
 
     /** Every other one is retained, and so is the last. */

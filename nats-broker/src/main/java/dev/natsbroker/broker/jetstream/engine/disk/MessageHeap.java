@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.ProcessMemory;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks and limits the Java heap used by memory streams. Counts the real footprint of messages, including their index entries, whereas
@@ -11,10 +11,11 @@ public final class MessageHeap {
     /** The heap that an idle server needs. */
     private static final long IDLE_BYTES = 16L << 20;
 
-    private final AtomicLong used = new AtomicLong();
+    private final HeapBudget.Share used;
     private final long max;
 
-    MessageHeap(long max) {
+    MessageHeap(long max, HeapBudget budget) {
+        this.used = budget.newShare();
         this.max = max;
     }
 
@@ -24,18 +25,18 @@ public final class MessageHeap {
     }
 
     /** The budget for this JVM's heap. */
-    public static MessageHeap ofProcess() {
-        return new MessageHeap(maxOf(ProcessMemory.heapMax()));
+    public static MessageHeap ofProcess(HeapBudget budget) {
+        return new MessageHeap(maxOf(ProcessMemory.heapMax()), budget);
     }
 
     /** Counts {@code bytes} more, or less if negative. */
     public void add(long bytes) {
-        used.addAndGet(bytes);
+        used.add(bytes);
     }
 
     /** Whether {@code bytes} more can be held. */
     public boolean hasSpaceFor(long bytes) {
-        return used.get() + bytes <= max;
+        return used.held() + bytes <= max && used.admits(bytes);
     }
 
     long max() {

@@ -29,7 +29,7 @@ public final class MemoryStreamStore implements StreamStore {
     private static final int SUBJECT_BYTES = 96;
 
     /** Smaller changes of heap usage are not reported. */
-    private static final long HEAP_STEP = 64 << 10;
+    private static final long HEAP_STEP = 4 << 10;
 
     private static final byte[] REST = {'>'};
 
@@ -134,8 +134,12 @@ public final class MemoryStreamStore implements StreamStore {
         reportHeap(HEAP_STEP);
     }
 
+    private long subjectBytes() {
+        return Math.max((long) subjects.size() * SUBJECT_BYTES, subjects.bytes());
+    }
+
     private void reportHeap(long step) {
-        long taken = blocks.heldBytes() + index.size() * INDEX_BYTES + (long) subjects.size() * SUBJECT_BYTES;
+        long taken = blocks.heldBytes() + index.size() * INDEX_BYTES + subjectBytes();
         long change = taken - reportedHeapBytes;
         if (Math.abs(change) >= step) {
             reportedHeapBytes = taken;

@@ -293,9 +293,13 @@ public final class PublishChecks {
     /** The checks of limits. */
     private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
-        StreamHost.Rejection noSpace = usage.spaceFor(size);
+        // Schedules leave the heap by firing, so that must go on.
+        boolean isScheduled = config.allowMsgSchedules()
+                && incoming.isSourced()
+                && incoming.headers().hasValue(PublishHeader.SCHEDULER);
+        StreamHost.Rejection noSpace = isScheduled ? usage.storageFor(size) : usage.spaceFor(size);
         // A device whose message is refused may be disconnected, so one that no session needs is not.
-        if (noSpace == StreamHost.Rejection.SERVER
+        if ((noSpace == StreamHost.Rejection.SERVER || noSpace == StreamHost.Rejection.HEAP)
                 && !config.name().equals(MqttAssets.MESSAGES)
                 && !reserve.admits(message, size, noSpace)) {
             return reject(usage.refuse(noSpace));

@@ -30,8 +30,20 @@ public final class QueueSpace {
         /** Its size; 0 if it has no limit in this unit, and so drops nothing. */
         long size(Unit unit);
 
+        /** The number of messages that its session keeps in the stream, with those in flight; 0 if it has no limit in this unit. */
+        long keptMessages(Unit unit);
+
         /** Drops its oldest messages until it has at most this size. */
         void cutTo(long size, Unit unit);
+    }
+
+    /** What has become of a request for space. */
+    public enum Cut {
+        BEGUN,
+        /** A queue is still being measured or cut. */
+        BUSY,
+        /** The stream mostly has messages that are in flight or not yet durable, or that other consumers need. */
+        IN_VAIN
     }
 
     /** The free space that is wanted is this part of the used space. */
@@ -81,6 +93,37 @@ public final class QueueSpace {
         }
     }
 
+    /** Whether the stream has no queues. */
+    public boolean isUnused() {
+        return queues.isEmpty();
+    }
+
+    /** The unit of the limit that refuses a message of this size now; null if it fits, or never would. */
+    public @Nullable Unit fullUnit(long size) {
+        StreamConfig config = context.config();
+        long bytes = context.store().bytes();
+        if (config.discard() == DiscardPolicy.NEW) {
+            if (config.maxMsgs() > 0 && context.store().messages() >= config.maxMsgs()) {
+                return Unit.MESSAGES;
+            }
+            if (config.maxBytes() > 0 && bytes + size > config.maxBytes()) {
+                return size <= config.maxBytes() ? Unit.BYTES : null;
+            }
+        }
+        return fillsStorage(size) && usage.storageFor(size - bytes) == null ? Unit.BYTES : null;
+    }
+
+    private boolean fillsStorage(long needed) {
+        return usage.storageFor(needed) != null
+                && context.store().bytes() >= context.host().fileBytesMax() / NEGLIGIBLE_PART;
+    }
+
+    /** Whether most messages are kept for sessions with a limit, which will acknowledge or drop them. */
+    public boolean isFilledBySessions(Unit unit) {
+        return 2 * queues.stream().mapToLong(queue -> queue.keptMessages(unit)).sum()
+                >= context.store().messages();
+    }
+
     private @Nullable Unit scarceUnit(long nextBytes) {
         StreamConfig config = context.config();
         long bytes = context.store().bytes();
@@ -92,14 +135,13 @@ public final class QueueSpace {
             return Unit.MESSAGES;
         }
         boolean fillsStream = refusesNew && config.maxBytes() > 0 && bytes + needed > config.maxBytes();
-        boolean fillsStorage =
-                usage.spaceFor(needed) != null && bytes >= context.host().fileBytesMax() / NEGLIGIBLE_PART;
-        return fillsStream || fillsStorage ? Unit.BYTES : null;
+        return fillsStream || fillsStorage(needed) ? Unit.BYTES : null;
     }
 
     private void makeSpace() {
         Unit unit = context.isActive() ? scarceUnit(wantedBytes / wantedMessages) : null;
-        boolean isInVain = unit != null && !cutLongest(unit, unit == Unit.BYTES ? wantedBytes : wantedMessages);
+        boolean isInVain =
+                unit != null && cutLongest(unit, unit == Unit.BYTES ? wantedBytes : wantedMessages) == Cut.IN_VAIN;
         if (isInVain) {
             context.services().lane().timers().after(PAUSE_NANOS, this::awaitPublishes);
         } else {
@@ -113,23 +155,23 @@ public final class QueueSpace {
         isScheduled = false;
     }
 
-    /** Returns false if that would not help, because the stream mostly has messages that are in flight, or that other consumers need. */
-    private boolean cutLongest(Unit unit, long wanted) {
+    /** Has the longest queues make space for {@code wanted} more. */
+    public Cut cutLongest(Unit unit, long wanted) {
         List<Queue> all = List.copyOf(queues);
         LongSummaryStatistics sizes =
                 all.stream().mapToLong(queue -> queue.size(unit)).summaryStatistics();
         if (sizes.getMin() == Queue.UNKNOWN) {
-            return true;
+            return Cut.BUSY;
         }
         long stored =
                 unit == Unit.BYTES ? context.store().bytes() : context.store().messages();
         if (2 * sizes.getSum() < stored) {
-            return false;
+            return Cut.IN_VAIN;
         }
         long longest = sizes.getMax();
         long least = longest * Math.min(all.size(), CUT_MILLIONTHS_MAX) / MILLION;
         long cut = Math.min(longest / 2, Math.max(2 * wanted, least));
         all.forEach(queue -> queue.cutTo(longest - cut, unit));
-        return true;
+        return Cut.BEGUN;
     }
 }

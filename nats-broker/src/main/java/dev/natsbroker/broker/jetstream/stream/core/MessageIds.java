@@ -60,6 +60,11 @@ public final class MessageIds {
         return table.size();
     }
 
+    /** The heap of the ids of a memory store. Those of file stores move to disk beyond a budget of their own. */
+    public long heapBytes() {
+        return table instanceof DedupeTable resident ? resident.bytes() * 3 / 2 : 0;
+    }
+
     /** Changes the window, for existing ids too; 0 disables deduplication. */
     public void window(long nanos) {
         windowNanos = nanos;

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.security.SecureRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -127,6 +128,11 @@ public interface StreamHost {
         return new KeptMemory();
     }
 
+    /** The broker's budget; by default each caller has its own. */
+    default HeapBudget heap() {
+        return HeapBudget.ofProcess();
+    }
+
     /** A random source that no client can predict. */
     default RandomGenerator secrets() {
         return new SecureRandom();
@@ -148,6 +154,8 @@ public interface StreamHost {
         ACCOUNT(JetStreamError.ACCOUNT_RESOURCES_EXCEEDED),
         /** The account has lost the tier of the stream. */
         NO_TIER(JetStreamError.NO_LIMITS),
+        /** The stream's tables hold too much of a heap that is short. */
+        HEAP(JetStreamError.INSUFFICIENT_RESOURCES),
         /** The server's limit is reached. */
         SERVER(JetStreamError.INSUFFICIENT_RESOURCES);
 

@@ -20,6 +20,9 @@ final class ScheduleTable {
      */
     record Entry(String subject, long sequence, long dueNanos, long setBy) {}
 
+    private static final long ENTRY_BYTES = 250;
+
+    private long subjectBytes;
     private final Map<String, Entry> bySubject = new HashMap<>();
     private final TreeSet<Entry> byTime =
             new TreeSet<>(Comparator.comparingLong(Entry::dueNanos).thenComparingLong(Entry::sequence));
@@ -51,6 +54,7 @@ final class ScheduleTable {
         remove(entry.subject);
         bySubject.put(entry.subject, entry);
         byTime.add(entry);
+        subjectBytes += entry.subject.length();
     }
 
     @Nullable
@@ -62,12 +66,14 @@ final class ScheduleTable {
         Entry entry = bySubject.remove(subject);
         if (entry != null) {
             byTime.remove(entry);
+            subjectBytes -= subject.length();
         }
     }
 
     void removeIf(Predicate<Entry> condition) {
         if (byTime.removeIf(condition)) {
             bySubject.values().removeIf(condition);
+            subjectBytes = bySubject.keySet().stream().mapToLong(String::length).sum();
         }
     }
 
@@ -89,5 +95,10 @@ final class ScheduleTable {
 
     int size() {
         return byTime.size();
+    }
+
+    /** Each has a subject of its own, which the store's indexes hold too. */
+    long heapBytes() {
+        return size() * ENTRY_BYTES + 3 * subjectBytes;
     }
 }

@@ -300,4 +300,9 @@ public final class ScheduledMessages {
     public int count() {
         return table.size();
     }
+
+    /** The heap that the schedules take. */
+    public long heapBytes() {
+        return table.heapBytes();
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class StoreSizesTest {
     }
 
     private static long automaticLimit(StoreRoot root) {
-        return StoreSizes.of(JetStreamOptions.defaults(), root, MessageHeap.ofProcess())
+        return StoreSizes.of(JetStreamOptions.defaults(), root, MessageHeap.ofProcess(HeapBudget.ofProcess()))
                 .fileBytes();
     }
 

@@ -1,0 +1,58 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+
+/** What the readers of one consumer make it hold of the {@link HeapBudget}. It may always have a few of each, so it never stops. Owned by the lane. */
+final class ConsumerHeap {
+    /** An entry, and its copy in a checkpoint. */
+    private static final long PENDING_BYTES = 120;
+
+    private static final int PENDING_MIN = 16;
+
+    /** Smaller changes are not counted, so that most pull requests touch nothing that lanes share. */
+    private static final long STEP_BYTES = 1024;
+
+    private final ConsumerContext context;
+    private final HeapBudget.Share ofPending;
+    private final HeapBudget.Share ofRequests;
+
+    ConsumerHeap(ConsumerContext context) {
+        this.context = context;
+        this.ofPending = context.host.heap().newShare();
+        this.ofRequests = context.host.heap().newShare();
+    }
+
+    /** Whether one more message may be pending; reports it if not. */
+    boolean admitsPending() {
+        PendingMessages pending = context.state.pending();
+        if (!pending.isAtCapacity() || pending.capacity() < PENDING_MIN) {
+            return true;
+        }
+        countPending();
+        return admits(ofPending, ofPending.held(), "delivers no new messages: ", "its unacknowledged messages");
+    }
+
+    void countPending() {
+        ofPending.set(context.isOpen ? context.state.pending().capacity() * PENDING_BYTES : 0);
+    }
+
+    /** Whether one more pull request may wait; reports it if not. */
+    boolean admitsRequest() {
+        return ofRequests.held() == 0 || admits(ofRequests, STEP_BYTES, "refuses a pull request: ", "those that wait");
+    }
+
+    void countRequests(long bytes) {
+        ofRequests.set(bytes / STEP_BYTES * STEP_BYTES);
+    }
+
+    private boolean admits(HeapBudget.Share share, long bytes, String refusal, String holders) {
+        if (share.admits(bytes)) {
+            return true;
+        }
+        context.refused(Level.WARN, RefusalCause.HEAP_LIMIT, refusal + share.shortage(holders));
+        return false;
+    }
+}

@@ -1,0 +1,144 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.account.SubscriptionSize;
+import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.model.SubjectLimit;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What the streams and the consumers of one account hold of the {@link HeapBudget} by existing. Streams are counted on the control lane, consumers on any. */
+public final class AssetHeap {
+    private static final long STREAM_BYTES = 24 << 10;
+    private static final long CONSUMER_BYTES = 6 << 10;
+    private static final long SOURCE_BYTES = 4 << 10;
+
+    /** An element of a list or a map in a configuration, besides its text. */
+    private static final long ELEMENT_BYTES = 150;
+
+    /** A configuration is kept as objects and as JSON, which a checkpoint copies. */
+    private static final long COPIES = 3;
+
+    /** A stream on other servers has only its record in the catalog, and its subscriptions. */
+    private static final int ELSEWHERE_PART = 2;
+
+    private final HeapBudget.Share streams;
+    private final HeapBudget.Share consumers;
+    private final Map<String, Long> bytesByStream = new HashMap<>();
+
+    AssetHeap(HeapBudget budget) {
+        this.streams = budget.newShare();
+        this.consumers = budget.newShare();
+    }
+
+    /**
+     * Counts a stream anew.
+     *
+     * @param config null if it is gone
+     * @param isHere whether this server stores it
+     */
+    public void countStream(String name, @Nullable StreamConfig config, boolean isHere) {
+        long bytes = config == null ? 0 : bytesOf(config) / (isHere ? 1 : ELSEWHERE_PART);
+        Long before = config == null ? bytesByStream.remove(name) : bytesByStream.put(name, bytes);
+        streams.add(bytes - (before == null ? 0 : before));
+    }
+
+    /** The account has lost JetStream. */
+    void forgetStreams() {
+        bytesByStream.clear();
+        streams.set(0);
+    }
+
+    /** Counts consumers of {@code bytes} more, or less if negative. */
+    void addConsumers(long bytes) {
+        consumers.add(bytes);
+    }
+
+    /** Fails unless there is heap for a stream, or for what it has more than {@code before}. */
+    void requireRoom(StreamConfig config, @Nullable StreamConfig before) {
+        require(streams, bytesOf(config) - (before == null ? 0 : bytesOf(before)), "the account's streams");
+    }
+
+    /** Fails unless there is heap for consumers of {@code bytes} more. */
+    void requireRoomForConsumers(long bytes) {
+        require(consumers, bytes, "the account's consumers");
+    }
+
+    private static void require(HeapBudget.Share share, long bytes, String holders) {
+        if (bytes > 0 && !share.admits(bytes)) {
+            ApiError plain = JetStreamError.INSUFFICIENT_RESOURCES.toError();
+            throw new JetStreamException(new ApiError(
+                    plain.code(),
+                    plain.errCode(),
+                    plain.description() + ": " + share.shortage(holders) + "; delete some, or raise the heap (-Xmx)"));
+        }
+    }
+
+    private static long bytesOf(StreamConfig config) {
+        long bytes = STREAM_BYTES
+                + COPIES * config.description().length()
+                + bytesOf(config.metadata())
+                + bytesOfSubjects(config.subjects());
+        bytes += bytesOfJson(config.placement())
+                + bytesOfJson(config.mirror())
+                + bytesOfJson(config.subjectTransform())
+                + bytesOfJson(config.republish());
+        for (StreamSource source : config.sources()) {
+            bytes += SOURCE_BYTES + bytesOfJson(source);
+        }
+        return bytes;
+    }
+
+    /** Only the leader counts a consumer, so a replicated one counts a quarter more for those that this server follows. */
+    static long bytesOf(ConsumerConfig config, boolean isReplicated) {
+        long elements =
+                (long) config.backoffNanos().size() + config.priorityGroups().size();
+        long text = (long) config.name().length()
+                + config.description().length()
+                + config.deliverSubject().length()
+                + config.deliverGroup().length()
+                + config.sampleFrequency().length();
+        long bytes = elements * ELEMENT_BYTES
+                + text * COPIES
+                + bytesOf(config.metadata())
+                + bytesOfSubjects(config.filters());
+        for (SubjectLimit limit : config.maxAckPendingPerSubject()) {
+            bytes += bytesOfJson(limit);
+        }
+        return (CONSUMER_BYTES + bytes) * (isReplicated ? 5 : 4) / 4;
+    }
+
+    private static long bytesOf(Map<String, String> metadata) {
+        long bytes = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            bytes += ELEMENT_BYTES
+                    + COPIES * (entry.getKey().length() + entry.getValue().length());
+        }
+        return bytes;
+    }
+
+    private static long bytesOfSubjects(List<String> subjects) {
+        long bytes = 0;
+        for (String subject : subjects) {
+            bytes += COPIES * subject.length()
+                    + SubscriptionSize.ofRemote(subject.getBytes(StandardCharsets.UTF_8), null);
+        }
+        return bytes;
+    }
+
+    /** Only for the rare parts, because it needs reflection, which a start avoids. */
+    private static long bytesOfJson(@Nullable Object part) {
+        return part == null
+                ? 0
+                : ELEMENT_BYTES + COPIES * GoJson.compactText(part).length();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.natsbroker.broker.conformance;
+
+import static dev.natsbroker.broker.monitoring.refusals.Counted.assertCounted;
+import static dev.natsbroker.broker.refusal.RefusalCause.HEAP_LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.monitoring.findings.Finding;
+import dev.natsbroker.broker.monitoring.findings.FindingKind;
+import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestBytes;
+import dev.natsbroker.broker.mqtt.TestConnect;
+import dev.natsbroker.broker.mqtt.TestPublish;
+import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A share of the test stands for whatever else fills the heap. */
+class HeapRefusalsTest extends RefusalFixture {
+    private HeapBudget budget() {
+        return server.broker().view().accounts().heap();
+    }
+
+    private HeapBudget.Share leave(long bytes) {
+        HeapBudget.Share rest = budget().newShare();
+        rest.set(budget().max() - budget().total() - bytes);
+        return rest;
+    }
+
+    @Test
+    void shouldRefuseAndNameTheClientThatHoldsMost() {
+        start("");
+        RawClient leaky = client("\"name\":\"leaky\"");
+        HeapBudget.Share rest = leave(200_000);
+
+        for (int i = 0; i < 200; i++) {
+            leaky.send("SUB a " + i + "\r\n");
+        }
+
+        assertThat(leaky.send("PING\r\n").readUntil("PONG")).contains("maximum subscriptions exceeded");
+        client().send("SUB b 1\r\n").expectSilenceUntilPong();
+        assertThat(assertCounted(refusals(), HEAP_LIMIT).party()).contains("leaky");
+        assertThat(findingsOf(""))
+                .extracting(Finding::kind)
+                .containsExactlyInAnyOrder(FindingKind.SERVER_HEAP, FindingKind.REQUESTS_REFUSED);
+        rest.set(0);
+        leaky.send("SUB a again\r\n").expectSilenceUntilPong();
+    }
+
+    @Test
+    void shouldRefuseAConnectionWithoutAnyReserve() {
+        start("");
+        leave(0);
+
+        assertThat(keep(RawClient.open(server.broker().port())).readUntilClosed())
+                .contains("maximum connections exceeded");
+    }
+
+    @Test
+    void shouldCloseADeviceThatNeverReleasesItsPacketIds() {
+        start("", "mqtt { listen: \"127.0.0.1:-1\" }");
+        try (MqttTestClient device =
+                MqttTestClient.connected(server.broker().mqttPort(), MqttTestClient.V3, TestConnect.clean("leaky"))) {
+            device.publish("a", "", 2);
+            leave(40_000);
+
+            TestBytes packets = new TestBytes();
+            for (int id = 1; id <= 200; id++) {
+                packets.raw(TestPublish.message("a", "").qos(2).toPacket(MqttTestClient.V3, id));
+            }
+            device.send(packets.toArray());
+
+            assertThat(assertCounted(refusals(), HEAP_LIMIT).text()).startsWith("connection closed");
+        }
+    }
+
+    @Test
+    void shouldGetBackWhatClientsHaveLeft() {
+        start("", """
+        accounts {
+          A { users: [{user: a, password: p}], imports: [{service: {account: B, subject: s}}, {stream: {account: B, subject: t}}] }
+          B { users: [{user: b, password: p, permissions: {allow_responses: true}}], exports: [{service: s, response_type: stream}, {stream: t}] }
+        }""");
+        long idle = budget().total();
+        RawClient service =
+                client("\"user\":\"b\",\"pass\":\"p\"").send("SUB s 1\r\n").expectSilenceUntilPong();
+        RawClient client = client("\"user\":\"a\",\"pass\":\"p\"")
+                .send("SUB t 1\r\nPUB s r 0\r\n\r\n")
+                .expectSilenceUntilPong();
+
+        client.send("PUB a 100000\r\n" + "x".repeat(50_000)).close();
+        service.close();
+
+        Await.until("an unused budget", () -> {
+            server.advance(Duration.ofMinutes(1));
+            return budget().total() == idle;
+        });
+    }
+
+    @Test
+    void shouldGetBackWhatAStreamHasHeld() {
+        start("");
+        RawClient client = client("\"headers\":true").send("SUB in 1\r\n").expectSilenceUntilPong();
+        long before = budget().total();
+        String stream = "{\"name\":\"S\",\"allow_msg_ttl\":true}";
+        client.send("PUB $JS.API.STREAM.CREATE.S in " + stream.length() + "\r\n" + stream + "\r\n")
+                .readLine();
+        client.readLine();
+        String consumer = "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"c\",\"ack_policy\":\"explicit\"}}";
+        client.send("PUB $JS.API.CONSUMER.CREATE.S.c in " + consumer.length() + "\r\n" + consumer + "\r\n")
+                .readLine();
+        client.send("HPUB S 26 26\r\nNATS/1.0\r\nNats-TTL: 1h\r\n\r\n\r\n".repeat(300) + "PUB S 3\r\nend\r\n");
+        client.send("PUB $JS.API.CONSUMER.MSG.NEXT.S.c in 3\r\n999\r\n".repeat(20))
+                .readUntil("end");
+
+        client.send("PUB $JS.API.STREAM.DELETE.S in 0\r\n\r\n");
+
+        Await.until(() -> "a total of " + before + ", not " + budget().total(), () -> budget().total() == before);
+    }
+}
