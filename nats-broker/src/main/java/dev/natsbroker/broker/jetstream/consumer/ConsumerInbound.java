@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-import dev.natsbroker.broker.message.DenialNotice;
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
+import dev.natsbroker.broker.message.DenialNotice;
 import dev.natsbroker.broker.message.Message;
 import java.util.function.Function;
 

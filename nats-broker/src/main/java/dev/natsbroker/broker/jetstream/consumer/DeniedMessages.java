@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.message.DenialNotice;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
@@ -82,6 +84,13 @@ final class DeniedMessages {
 
     /** Processes a {@link DenialNotice}. */
     void receive(Message notice) {
+        if (context.isOpen && !context.consumerStore.hasFailed() && !context.store.attempt(() -> takeBack(notice))) {
+            Message copy = OutboundMessage.copyOf(notice);
+            context.timers.after(StreamContext.READ_RETRY_NANOS, () -> receive(copy));
+        }
+    }
+
+    private void takeBack(Message notice) {
         AckReply delivery = new AckReply();
         StoredMessage message = new StoredMessage();
         if (!context.keepsDenied()

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
@@ -152,9 +153,15 @@ final class MirrorLink extends OriginLink {
     /** The mirror keeps its messages, which may be the only copy of the former origin. */
     private boolean verify(Message message, DeliveryReply delivery) {
         long sequence = delivery.streamSequence();
-        if (sequence > originSequence || origin.matches(message, sequence, delivery.timeNanos())) {
-            origin.matchedUpTo(sequence);
-            return true;
+        try {
+            if (sequence > originSequence
+                    || context.store().query(() -> origin.matches(message, sequence, delivery.timeNanos()))) {
+                origin.matchedUpTo(sequence);
+                return true;
+            }
+        } catch (MissingMessageException e) {
+            stands(e.error());
+            return false;
         }
         ApiError diverged = JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
                 "the origin was created again or has lost messages, and its message " + sequence

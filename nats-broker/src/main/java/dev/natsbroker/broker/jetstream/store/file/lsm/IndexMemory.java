@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jetstream.store.file.lsm;
 
 import dev.natsbroker.broker.disk.SideBySide;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
-import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
