@@ -175,4 +175,17 @@ class DeniedDeliveryTest extends JetStreamConformance {
 
         assertThat(js.fetch("S", "C").token(4)).isEqualTo("2");
     }
+
+    @Test
+    void shouldRemoveWhatIsAcknowledgedBehindAWithheldMessage() {
+        js.consumer("S", "C", "'ack_policy':'all'");
+        publish();
+
+        try (JetStreamWire shop = shop()) {
+            shop.fetch("S", "C");
+            shop.ack(shop.fetch("S", "C"), "+ACK");
+        }
+
+        assertThat(js.state("S").path("messages").asInt()).isOne();
+    }
 }

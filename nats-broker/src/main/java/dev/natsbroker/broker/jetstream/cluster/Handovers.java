@@ -98,6 +98,12 @@ final class Handovers {
     private static final Call<LateInheritance, Boolean> INHERIT_LATE =
             new Call<>("inherit-late", LateInheritance.class, Boolean.class);
 
+    private static final Call<StreamKey, Boolean> HAS_SUCCEEDED =
+            new Call<>("has-succeeded", StreamKey.class, Boolean.class);
+
+    /** Publishes that no server can mark, as from a nats-server, never stop arriving. */
+    private static final int LATE_DRAINS_MAX = 20;
+
     private static final int DIGESTS_MAX = 100_000;
     private static final long NO_TERM = -1;
     private static final long HELD_BYTES_MAX = 16 << 20;
@@ -159,6 +165,7 @@ final class Handovers {
         cluster.answer(ASK_FOR_MARKS, this::askForMarks);
         cluster.answer(INHERIT, this::inherit);
         cluster.answer(INHERIT_LATE, this::inheritLate);
+        cluster.answer(HAS_SUCCEEDED, this::hasSucceeded);
     }
 
     // ---- as the successor ----
@@ -247,6 +254,12 @@ final class Handovers {
         });
     }
 
+    /** Whether the stream runs here, and has asked its predecessors. */
+    private CompletableFuture<Boolean> hasSucceeded(StreamKey key) {
+        Start start = running.get(key);
+        return CompletableFuture.completedFuture(start != null && !inheriting.contains(start.number));
+    }
+
     private CompletableFuture<Boolean> with(long number, Function<Successor, CompletableFuture<Boolean>> work) {
         Successor successor = successors.get(number);
         return successor == null ? CompletableFuture.completedFuture(false) : work.apply(successor);
@@ -280,8 +293,27 @@ final class Handovers {
         if (!reachesQuorumOf(start.stream)) {
             stopped.handover.unsubscribe();
         }
+        endIfPassedOver(stopped);
         stopped.handover.rejectRequests(cluster.clusterClock().scaled(REJECTION_DELAY));
         after(REJECTION_DELAY, () -> awaitSuccessor(start, sinceNanos));
+    }
+
+    /** A successor that had no route to this server has not asked it. One of release 0.5.0 rejects the question. */
+    private void endIfPassedOver(Leader stopped) {
+        StreamKey key = stopped.start.stream;
+        StreamRecord stream = cluster.catalog().find(key);
+        String leader = stream == null ? null : stream.assignment().leaderIn(cluster.livePeers());
+        if (leader == null || leader.equals(cluster.self())) {
+            return;
+        }
+        askSlow(leader, HAS_SUCCEEDED, key)
+                .exceptionally(failure -> !elections.isGone(leader))
+                // A request of the successor that has just arrived goes first.
+                .thenAccept(hasSucceeded -> after(REJECTION_DELAY, () -> {
+                    if (hasSucceeded && holding.remove(key, stopped)) {
+                        stopped.handover.end();
+                    }
+                }));
     }
 
     private boolean isOverdue(long sinceNanos) {
@@ -328,13 +360,17 @@ final class Handovers {
                 .thenCompose(drained -> takesLate)
                 .thenCompose(isAnnounced -> handOver(stopped, successor, isAnnounced))
                 .exceptionally(failure -> false);
-        handedOver
+        CompletableFuture<Boolean> ended = handedOver
                 .thenCompose(areInherited -> pause(areInherited ? Duration.ZERO : REJECTION_DELAY)
                         .thenCompose(over -> cluster.onControl(stopped.handover.settle(areInherited))))
                 .whenComplete((areInherited, failure) -> handingOver--)
                 .thenCompose(areInherited -> takesLate)
-                .thenCompose(isAnnounced -> isAnnounced ? handOverLate(stopped, successor, since, false) : takesLate)
+                .thenCompose(isAnnounced -> isAnnounced ? handOverLate(stopped, successor, since, 0) : takesLate)
                 .whenComplete((done, failure) -> stopped.handover.end());
+        // Publishes wait for the next leader, or get "no responders", only where they find no subscription.
+        cluster.attempts()
+                .await(SLOW_TIMEOUT, () -> ended.isDone() || elections.isGone(successor.server) || isDeleted(successor))
+                .thenRun(stopped.handover::unsubscribe);
         return handedOver.thenApply(areInherited -> true);
     }
 
@@ -364,19 +400,33 @@ final class Handovers {
     }
 
     /** Passes on what has arrived, until a drain brings nothing, and the predecessors of this leader have ended too. */
-    private CompletableFuture<Boolean> handOverLate(
-            Leader stopped, Start successor, long sinceNanos, boolean isDrained) {
-        boolean mayEnd = isDrained && !successors.containsKey(stopped.start.number);
+    private CompletableFuture<Boolean> handOverLate(Leader stopped, Start successor, long sinceNanos, int drains) {
+        boolean mayEnd = drains > 0 && !successors.containsKey(stopped.start.number);
+        boolean mustEnd = (mayEnd && drains >= LATE_DRAINS_MAX) || isClosed || isOverdue(sinceNanos);
+        if (mustEnd) {
+            stopped.handover.unsubscribe();
+        }
         return cluster.onControl(stopped.handover.offerLate()).thenCompose(late -> {
-            boolean isLast = (mayEnd && late.length == 0) || isClosed || isOverdue(sinceNanos);
-            return sendLate(stopped, successor, isLast, late)
+            boolean isQuiet = mayEnd && late.length == 0;
+            return sendLate(stopped, successor, mustEnd, late)
                     .thenCompose(areInherited -> cluster.onControl(stopped.handover.settle(areInherited)))
-                    .thenCompose(areInherited -> isLast || !areInherited
-                            ? CompletableFuture.completedFuture(areInherited)
-                            : lateDrain
-                                    .next()
-                                    .thenCompose(drained -> handOverLate(stopped, successor, sinceNanos, true)));
+                    .thenCompose(areInherited -> {
+                        if (mustEnd || !areInherited) {
+                            return CompletableFuture.completedFuture(areInherited);
+                        }
+                        return isQuiet
+                                ? handOverLate(stopped, successor, sinceNanos, LATE_DRAINS_MAX)
+                                : lateDrain
+                                        .next()
+                                        .thenCompose(
+                                                drained -> handOverLate(stopped, successor, sinceNanos, drains + 1));
+                    });
         });
+    }
+
+    private boolean isDeleted(Start start) {
+        StreamRecord stream = cluster.catalog().find(start.stream);
+        return stream == null || !stream.created().equals(start.created);
     }
 
     private CompletableFuture<Boolean> sendLate(Leader stopped, Start successor, boolean isLast, byte[] publishes) {

@@ -50,6 +50,9 @@ final class ConsumerContext {
     /** Whether the stream reports each matching message that it stores, and no others. */
     boolean isIndexed;
 
+    /** How many subscribers and servers have taken the last single delivery. */
+    int receivers;
+
     /** Whether the consumer has started and has not stopped. */
     boolean isOpen;
 
@@ -145,7 +148,9 @@ final class ConsumerContext {
         if (state.isExcluded(sequence)) {
             return false;
         }
-        if (config.ackPolicy() == AckPolicy.EXPLICIT || config.ackPolicy() == AckPolicy.NONE) {
+        if (config.ackPolicy() == AckPolicy.EXPLICIT
+                || config.ackPolicy() == AckPolicy.NONE
+                || state.isExtended()) { // a withheld message holds the floor back
             return sequence > state.deliveredStream() && cursor.isAhead(sequence);
         }
         return sequence > state.floorStream();

@@ -160,7 +160,8 @@ final class DeliveryWriter {
     Outcome send(byte[] target, StoredMessage message) {
         Publisher publisher = context.host.publisher();
         long denials = publisher.denials();
-        if (publisher.publish(format(target, message)) > 0) {
+        context.receivers = publisher.publish(format(target, message));
+        if (context.receivers > 0) {
             return Outcome.RECEIVED;
         }
         if (publisher.denials() == denials) {

@@ -124,7 +124,9 @@ final class DeniedMessages {
         PendingMessages pending = context.state.pending();
         int entry = pending.find(delivery.streamSequence);
         if (entry == PendingMessages.NONE) {
-            return !context.isAcked() && delivery.streamSequence <= context.state.deliveredStream();
+            // No ack would end the repeats for a second subscriber who has got the message.
+            boolean isShared = context.config().isPush() && context.receivers > 1;
+            return !context.isAcked() && !isShared && delivery.streamSequence <= context.state.deliveredStream();
         }
         return pending.awaitsAck(entry) && pending.deliveries(entry) == delivery.deliveries;
     }

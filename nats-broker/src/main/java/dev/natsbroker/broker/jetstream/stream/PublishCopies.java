@@ -21,7 +21,12 @@ final class PublishCopies {
 
     /** Returns whether an inherited publish is the first of its pair. */
     boolean inherit(Message message) {
-        return add(HeldPublish.digestOf(message), 1) > 0;
+        int sum = add(HeldPublish.digestOf(message), 1);
+        if (sum == 0) {
+            permits--;
+            budget.release();
+        }
+        return sum > 0;
     }
 
     /** Returns whether a received publish is the first of its pair. One with a reply subject is never inherited after its own copy. */

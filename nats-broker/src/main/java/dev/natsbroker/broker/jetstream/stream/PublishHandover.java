@@ -310,6 +310,7 @@ public final class PublishHandover {
             commit.deferFailures();
         } else {
             phase = Phase.ENDED;
+            uncommitted.clear();
             unsubscribe.run();
             takeHeld().forEach(each -> receiver.accept(each.view()));
         }
@@ -393,6 +394,7 @@ public final class PublishHandover {
     public void end() {
         execute(() -> {
             phase = Phase.ENDED;
+            uncommitted.clear();
             unsubscribe.run();
             commit.rejectDeferred();
             offered.forEach(each -> reject(each.view()));

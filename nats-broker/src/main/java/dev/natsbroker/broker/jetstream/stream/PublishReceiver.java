@@ -58,8 +58,7 @@ final class PublishReceiver implements LaneReceiver {
         this.commit = commit;
         this.rate = new StreamRate(context);
         this.spaceWait = new SpaceWait(context, checks.queueSpace(), listeners, commit, this::storeNow);
-        this.uncommitted =
-                new UncommittedPublishes(commit, context.services().lane().timers());
+        this.uncommitted = new UncommittedPublishes(context, commit);
         this.handover = new PublishHandover(context, commit, uncommitted, this::store);
     }
 

@@ -1,8 +1,11 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,19 +25,25 @@ final class UncommittedPublishes {
     static final long NOT_LOGGED = Long.MAX_VALUE;
 
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
-    private static final int BYTES_MAX = 8 << 20;
+    private static final int BYTES_MAX = 64 << 20;
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final StreamCommit commit;
-    private final Timers timers;
+    private final StreamContext context;
+    private final HeapBudget.Share heap;
     private final Runnable onCommit = this::committed;
     private ByteBuffer entries = ByteBuffer.allocate(0);
     private int first;
+
+    /** The sequence of the last publish for which there was no room. */
+    private long omitted;
+
     private boolean awaitsCommit;
     private boolean isReleaseDue;
 
-    UncommittedPublishes(StreamCommit commit, Timers timers) {
-        this.timers = timers;
+    UncommittedPublishes(StreamContext context, StreamCommit commit) {
+        this.context = context;
+        this.heap = context.host().heap().newShare();
         this.commit = commit;
     }
 
@@ -43,17 +52,20 @@ final class UncommittedPublishes {
         if (entries.remaining() >= HEAD_BYTES + length || makeRoom(HEAD_BYTES + length)) {
             HeldPublish.write(message, entries.putLong(sequence).putInt(length));
             awaitCommit();
+        } else {
+            omitted = sequence;
         }
     }
 
     private boolean makeRoom(int length) {
         int used = entries.position() - first;
-        if (used + length > BYTES_MAX) {
+        int wanted = 2 * used + length;
+        if (wanted > entries.capacity() && (wanted > BYTES_MAX || !heap.admits(wanted))) {
             return false;
         }
-        int wanted = 2 * (used + length);
         byte[] bytes = entries.array();
         entries = (wanted > entries.capacity() ? ByteBuffer.allocate(wanted) : entries.clear()).put(bytes, first, used);
+        heap.set(entries.capacity());
         first = 0;
         return true;
     }
@@ -82,12 +94,12 @@ final class UncommittedPublishes {
         return entry + HEAD_BYTES + entries.getInt(entry + Long.BYTES);
     }
 
-    private void clear() {
+    void clear() {
         first = 0;
         entries.clear();
         if (!isReleaseDue && entries.capacity() > 0) {
             isReleaseDue = true;
-            timers.after(IDLE_NANOS, this::releaseIfEmpty);
+            context.services().lane().timers().after(IDLE_NANOS, this::releaseIfEmpty);
         }
     }
 
@@ -95,6 +107,7 @@ final class UncommittedPublishes {
         isReleaseDue = false;
         if (entries.position() == 0) {
             entries = ByteBuffer.allocate(0);
+            heap.set(0);
         }
     }
 
@@ -106,6 +119,12 @@ final class UncommittedPublishes {
                 lacking.addAll(
                         HeldPublish.decode(Arrays.copyOfRange(entries.array(), entry + HEAD_BYTES, endOf(entry))));
             }
+        }
+        if (omitted > lastSequence) {
+            context.refused(
+                    Level.WARN,
+                    RefusalCause.PUBLISH_LOST,
+                    "has lost uncommitted messages without a reply subject in an election, for lack of heap");
         }
         clear();
         return lacking;

@@ -219,6 +219,21 @@ class PublishHandoverTest {
         assertThat(leader.listensTo("s")).isFalse();
     }
 
+    @Test
+    void shouldNotCollectPublishesForASuccessorThatCouldNotAsk() {
+        world.runFor(Duration.ofSeconds(1));
+        world.cutOff.add(leader.name);
+        log.endTerm(Duration.ZERO);
+        world.runFor(Duration.ofMillis(2_500));
+        world.cutOff.clear();
+
+        publishFor(Duration.ofSeconds(5));
+
+        assertThat(leader.listensTo("s")).isFalse();
+        client.order("STREAM.LEADER.STEPDOWN.s", "");
+        assertNoneWithoutReplyLost();
+    }
+
     private void assertNoneWithoutReplyLost() {
         List<Integer> stored = stored();
         assertThat(IntStream.rangeClosed(1, published).filter(number -> number % 2 == 1 && !stored.contains(number)))

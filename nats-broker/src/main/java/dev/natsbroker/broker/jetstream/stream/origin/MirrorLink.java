@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Mirrors another stream, preserving its sequences and timestamps; messages that the origin lacks become gaps. Owned by the lane. */
 final class MirrorLink extends OriginLink {
     private static final HeaderGuard CHECKED = HeaderGuard.of().andPrefixes("Nats-Expected-", "Nats-Batch-");
+    private static final ApiError DIVERGED = JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
+            "the origin was created again or has lost messages, and now has others than the mirror");
     private static final int API_LEVEL = 4;
 
     /** With fewer pending messages than this, the mirror serves Direct Get for its origin. */
@@ -103,10 +105,15 @@ final class MirrorLink extends OriginLink {
     }
 
     @Override
-    boolean connected(OriginAnswer answer, String identity) {
+    @Nullable
+    ApiError connected(OriginAnswer answer, String identity) {
         WritableStore store = context.store();
         long delivered = answer.deliveredSequence();
         origin.identified(identity);
+        if (origin.hasDiverged()) {
+            stands(DIVERGED);
+            return DIVERGED;
+        }
         origin.matchedUpTo(delivered);
         if (!origin.isVerified()) {
             onCaughtUp.accept(false);
@@ -115,12 +122,12 @@ final class MirrorLink extends OriginLink {
             try {
                 store.skipTo(delivered, 0);
             } catch (StoreFullException e) {
-                return false;
+                return setupFailed("no space left on device");
             }
             commit.advanced(delivered);
         }
         originSequence = store.lastSequence();
-        return true;
+        return null;
     }
 
     @Override
@@ -163,11 +170,9 @@ final class MirrorLink extends OriginLink {
             stands(e.error());
             return false;
         }
-        ApiError diverged = JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
-                "the origin was created again or has lost messages, and its message " + sequence
-                        + " is not the mirror's");
-        stands(diverged);
-        failed(diverged);
+        origin.diverged();
+        stands(DIVERGED);
+        failed(DIVERGED);
         return false;
     }
 

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import dev.natsbroker.broker.message.Message;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /**
  * Whether a mirror's origin is still the stream that it has copied. An origin with another identity may be a restored backup, which the mirror
@@ -12,23 +13,43 @@ import java.util.Arrays;
  *
  * <pre>
  *   verified ── the identity changes ──→ unverified ── all up to the mirror's last sequence matches ──→ verified
+ *                                         ↑↓ a message differs, until the identity changes again
+ *                                      diverged
  * </pre>
  */
 final class MirroredOrigin {
-    /** In the note, in place of an identity. */
-    private static final String UNVERIFIED = "?";
+    private enum State {
+        VERIFIED(""),
+        UNVERIFIED("?"),
+        DIVERGED("!");
+
+        /** Precedes the identity in the note. */
+        private final String mark;
+
+        State(String mark) {
+            this.mark = mark;
+        }
+
+        static State in(String note) {
+            return Stream.of(UNVERIFIED, DIVERGED)
+                    .filter(each -> note.startsWith(each.mark))
+                    .findAny()
+                    .orElse(VERIFIED);
+        }
+    }
 
     private final StreamStore store;
     private final StoredMessage copy = new StoredMessage();
     private String identity;
-    private boolean isVerified;
+    private State state;
     private long matchedSequence;
 
     MirroredOrigin(StreamStore store) {
         String noted = StreamNote.of(store).sources();
         this.store = store;
-        this.isVerified = !noted.equals(UNVERIFIED);
-        this.identity = isIdentity(noted) ? noted : "";
+        this.state = State.in(noted);
+        String known = noted.substring(state.mark.length());
+        this.identity = isIdentity(known) ? known : "";
     }
 
     /** Another server has chosen it, and it is sent back in a header. */
@@ -43,17 +64,28 @@ final class MirroredOrigin {
 
     /** The sequence after which the origin has to deliver; 0 for its start. */
     long position() {
-        return isVerified ? store.lastSequence() : matchedSequence;
+        return isVerified() ? store.lastSequence() : matchedSequence;
     }
 
     boolean isVerified() {
-        return isVerified;
+        return state == State.VERIFIED;
+    }
+
+    boolean hasDiverged() {
+        return state == State.DIVERGED;
+    }
+
+    /** It stays so when the origin's limits remove the message that differs, or the mirror would mix two streams. */
+    void diverged() {
+        state = State.DIVERGED;
+        matchedSequence = 0;
+        save();
     }
 
     /** The origin is not the known one. */
     void replaced() {
         identity = "";
-        isVerified = false;
+        state = State.UNVERIFIED;
         matchedSequence = 0;
         save();
     }
@@ -87,15 +119,15 @@ final class MirroredOrigin {
     /** Up to {@code sequence}, the origin has no message that the mirror lacks. */
     void matchedUpTo(long sequence) {
         matchedSequence = sequence;
-        if (!isVerified && sequence >= store.lastSequence()) {
-            isVerified = true;
+        if (state == State.UNVERIFIED && sequence >= store.lastSequence()) {
+            state = State.VERIFIED;
             save();
         }
     }
 
     private void save() {
         if (!store.hasFailed()) {
-            StreamNote.of(store).withSources(isVerified ? identity : UNVERIFIED).saveIn(store);
+            StreamNote.of(store).withSources(state.mark + identity).saveIn(store);
         }
     }
 }

@@ -12,7 +12,8 @@ record OriginAnswer(
         @JsonName("error") ApiError failure,
         @JsonName("name") String consumer,
         Config config,
-        Delivered delivered) {
+        Delivered delivered,
+        @Unsigned long numPending) {
 
     record Config(String deliverSubject, String ackPolicy) {}
 

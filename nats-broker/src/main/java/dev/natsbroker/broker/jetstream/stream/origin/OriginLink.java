@@ -98,8 +98,8 @@ abstract class OriginLink {
     /** Builds the next request to the origin. */
     abstract OriginRequest request();
 
-    /** Called when the origin has created the consumer; returns false if the stream cannot follow it. */
-    abstract boolean connected(OriginAnswer answer, String identity);
+    /** Called when the origin has created the consumer; returns why the stream cannot follow it, or null. */
+    abstract @Nullable ApiError connected(OriginAnswer answer, String identity);
 
     /**
      * Handles the next delivered message, which may repeat one of an earlier connection.
@@ -225,8 +225,10 @@ abstract class OriginLink {
         heardNanos = now();
         heard = true;
         long before = originSequence;
-        if (!connected(answer, identity)) {
-            failed(setupFailed("no space left on device"));
+        ApiError refusal = connected(answer, identity);
+        if (refusal != null) {
+            lag = answer.numPending();
+            failed(refusal);
             return;
         }
         countGapAfter(before);

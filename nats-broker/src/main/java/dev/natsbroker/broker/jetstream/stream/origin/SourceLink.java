@@ -132,7 +132,8 @@ final class SourceLink extends OriginLink {
     }
 
     @Override
-    boolean connected(OriginAnswer answer, String newIdentity) {
+    @Nullable
+    ApiError connected(OriginAnswer answer, String newIdentity) {
         boolean isOther = !newIdentity.isEmpty() && !identity.isEmpty() && !identity.equals(newIdentity);
         if (recreated || isOther) {
             context.services()
@@ -151,7 +152,7 @@ final class SourceLink extends OriginLink {
         recreated = false;
         knowsPlace = true;
         originSequence = Math.max(originSequence, answer.deliveredSequence());
-        return true;
+        return null;
     }
 
     @Override

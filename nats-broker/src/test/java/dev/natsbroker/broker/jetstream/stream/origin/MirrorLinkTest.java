@@ -363,8 +363,21 @@ class MirrorLinkTest {
 
         assertThat(fixture.store().lastSequence()).isEqualTo(2);
         assertThat(info().lag()).isEqualTo(2);
-        assertThat(Objects.requireNonNull(info().error()).description()).contains("its message 2 is not the mirror's");
+        assertThat(Objects.requireNonNull(info().error()).description()).contains("created again");
         assertThat(fixture.lane().ask(() -> fixture.stream().answersDirectGetsOf("O")))
                 .isFalse();
+    }
+
+    @Test
+    void shouldStayStoppedWhenTheOriginHasRemovedWhatDiffered() {
+        replaceOriginAfterTwoMessages();
+        fixture.deliver(2, 2, 1, "o.a", "other");
+        fixture.restart();
+
+        fixture.accept(fixture.request(), 5, "new");
+        fixture.deliver(6, 1, 0, "o.a", "six");
+
+        assertThat(fixture.store().lastSequence()).isEqualTo(2);
+        assertThat(info().error()).isNotNull();
     }
 }
