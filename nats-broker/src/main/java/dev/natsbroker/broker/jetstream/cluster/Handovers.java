@@ -1,34 +1,39 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.ASK_FOR_MARKS;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.HAS_SUCCEEDED;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT_LATE;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.ORDER_TIMEOUT;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.SLOW_TIMEOUT;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.SUCCEED;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.TIMEOUT;
+
+import dev.natsbroker.broker.jetstream.cluster.HandoverCalls.Inheritance;
+import dev.natsbroker.broker.jetstream.cluster.HandoverCalls.LateInheritance;
+import dev.natsbroker.broker.jetstream.cluster.HandoverCalls.MarkRequest;
+import dev.natsbroker.broker.jetstream.cluster.HandoverCalls.Start;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.jetstream.peer.Call;
-import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the {@link PublishHandover}s of a stream's consecutive leaders. Owned by the control lane.
+ * Connects the {@link PublishHandover}s of a stream's consecutive leaders, and acts for those that have stopped here; {@link Successors} acts for
+ * those that start. Owned by the control lane.
  *
  * <pre>
  *   successor                                  every server
@@ -40,88 +45,16 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Handovers {
-    /**
-     * The start of a stream on a leader.
-     *
-     * @param created distinguishes the stream from a deleted one of the same name
-     * @param copy see {@link StreamDefinition#assignment}
-     * @param term the term of the group, or {@link #NO_TERM}
-     * @param isFirst whether the stream has not run in that term before
-     * @param lastSequence where earlier leaders have left the stream
-     * @param number identifies the start on its server
-     */
-    private record Start(
-            StreamKey stream,
-            Instant created,
-            String copy,
-            long term,
-            boolean isFirst,
-            long lastSequence,
-            String server,
-            long number) {
-
-        /** False if it is known not to be a later start of the same stream. */
-        boolean mayFollow(Start other) {
-            if (!created.equals(other.created)) {
-                return false;
-            }
-            if (server.equals(other.server)) {
-                return number > other.number;
-            }
-            return !copy.equals(other.copy) || term == NO_TERM || term >= other.term;
-        }
-
-        boolean directlyFollows(Start earlier) {
-            return isFirst && earlier.term != NO_TERM && term == earlier.term + 1 && copy.equals(earlier.copy);
-        }
-    }
-
-    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
-    private record Inheritance(long number, byte[] publishes) {}
-
-    /** @param predecessor names its start; an empty inheritance announces it */
-    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
-    private record LateInheritance(long number, String predecessor, boolean isLast, byte[] publishes) {}
-
-    /** A leader that may still inherit, with the predecessors that have announced more. */
-    private record Successor(PublishHandover handover, Set<String> predecessors) {}
-
-    private record MarkRequest(long number, String group) {}
-
     private record Leader(Start start, PublishHandover handover) {}
-
-    private static final Call<Start, Boolean> SUCCEED = new Call<>("succeed", Start.class, Boolean.class);
-    private static final Call<MarkRequest, Boolean> ASK_FOR_MARKS =
-            new Call<>("ask-for-marks", MarkRequest.class, Boolean.class);
-    private static final Call<Inheritance, Boolean> INHERIT = new Call<>("inherit", Inheritance.class, Boolean.class);
-
-    private static final Call<LateInheritance, Boolean> INHERIT_LATE =
-            new Call<>("inherit-late", LateInheritance.class, Boolean.class);
-
-    private static final Call<StreamKey, Boolean> HAS_SUCCEEDED =
-            new Call<>("has-succeeded", StreamKey.class, Boolean.class);
 
     /** Publishes that no server can mark, as from a nats-server, never stop arriving. */
     private static final int LATE_DRAINS_MAX = 20;
 
     private static final int DIGESTS_MAX = 100_000;
-    private static final long NO_TERM = -1;
     private static final long HELD_BYTES_MAX = 16 << 20;
-
-    /** How long publishes without a reply subject wait for a server that is connected, but slow. */
-    private static final Duration SLOW_TIMEOUT = Duration.ofMinutes(1);
-
-    /** How long a successor holds such publishes back, so that they stay in order. */
-    private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(8);
 
     /** For the publishes behind an echo: accounts use other connections, and leaf nodes are further away. */
     private static final Duration LATE_MARGIN = Duration.ofMillis(500);
-
-    /** How long a request waits for the successor. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    /** Outlasts a pause of two seconds together with the election, and stays below the two seconds that the Java client waits. */
-    private static final Duration PREDECESSOR_TIMEOUT = Duration.ofMillis(1_600);
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
@@ -131,145 +64,39 @@ final class Handovers {
     private final ClusterContext cluster;
     private final StreamOwners streamOwners;
     private final Elections elections;
+    private final HandoverCalls calls;
+    private final Successors successors;
     private final AtomicLong heldBytes = new AtomicLong();
-    private final Map<StreamKey, Start> running = new HashMap<>();
     private final Semaphore digests = new Semaphore(DIGESTS_MAX);
-    private final Map<Long, Successor> successors = new HashMap<>();
-
-    /** The successors that have yet to store a publish. */
-    private final Set<Long> inheriting = new HashSet<>();
-
     private final Map<StreamKey, Leader> holding = new LinkedHashMap<>();
     private final SharedWait drain;
     private final SharedWait lateDrain;
     private int handingOver;
-    private long starts;
     private volatile boolean isClosed;
 
     Handovers(ClusterContext cluster, StreamOwners streamOwners, Elections elections) {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
         this.elections = elections;
+        this.calls = new HandoverCalls(cluster, elections);
+        this.successors = new Successors(cluster, streamOwners, elections, calls);
         RequestDrain requests = new RequestDrain(cluster);
         this.drain = new SharedWait(cluster.control(), requests::await);
         this.lateDrain = new SharedWait(
                 cluster.control(),
                 () -> requests.awaitAll(elections, SLOW_TIMEOUT.dividedBy(2))
                         .thenCompose(echoed -> pause(LATE_MARGIN)));
-        this.starts = cluster.clusterClock().nanoTime(); // not the numbers of an earlier run of this server
     }
 
     void start() {
         cluster.hosting().coordinateHandoversBy(StreamCoordinator::new);
         cluster.answer(SUCCEED, this::giveWayTo);
-        cluster.answer(ASK_FOR_MARKS, this::askForMarks);
-        cluster.answer(INHERIT, this::inherit);
-        cluster.answer(INHERIT_LATE, this::inheritLate);
-        cluster.answer(HAS_SUCCEEDED, this::hasSucceeded);
+        successors.start();
     }
-
-    // ---- as the successor ----
-
-    private Start startOf(StreamKey key, StreamDefinition definition, long lastSequence) {
-        ReplicatedStreamOwner owner = streamOwners.led().values().stream()
-                .filter(each -> each.copiesOf(key).stream()
-                        .anyMatch(copy -> copy.assignment().equals(definition.assignment())))
-                .findAny()
-                .orElse(null);
-        return new Start(
-                key,
-                definition.created(),
-                definition.assignment(),
-                owner == null ? NO_TERM : owner.term(),
-                owner != null && owner.noteStartOf(key),
-                lastSequence,
-                cluster.self(),
-                ++starts);
-    }
-
-    private void askPredecessors(Start start, Successor successor) {
-        Map<String, CompletableFuture<Boolean>> asked = new TreeMap<>();
-        elections.reachable().forEach(server -> asked.put(server, askSlow(server, SUCCEED, start)));
-        awaitAnswers(asked, PREDECESSOR_TIMEOUT, server -> !mayRespond(server, start))
-                .thenCompose(over -> {
-                    inheriting.remove(start.number);
-                    successor.handover.openForRequest();
-                    return awaitAnswers(asked, ORDER_TIMEOUT, elections::isGone);
-                })
-                .thenCompose(over -> {
-                    successor.handover.open();
-                    return awaitAnswers(asked, SLOW_TIMEOUT, elections::isGone);
-                })
-                .thenCompose(over -> cluster.attempts().await(SLOW_TIMEOUT, successor.predecessors::isEmpty))
-                .thenRun(() -> {
-                    successors.remove(start.number);
-                    boolean hasInherited = asked.values().stream()
-                            .anyMatch(answer ->
-                                    answer.exceptionally(failure -> true).getNow(true));
-                    after(hasInherited ? TIMEOUT : Duration.ZERO, successor.handover::stopInheriting);
-                });
-    }
-
-    /** Never fails. */
-    private CompletableFuture<?> awaitAnswers(
-            Map<String, CompletableFuture<Boolean>> asked, Duration timeout, Predicate<String> isExcused) {
-        CompletableFuture<Boolean> noneLeft = cluster.attempts()
-                .await(
-                        timeout,
-                        () -> asked.entrySet().stream()
-                                .allMatch(each -> each.getValue().isDone() || isExcused.test(each.getKey())));
-        return CompletableFuture.anyOf(
-                        CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new)), noneLeft)
-                .exceptionally(failure -> false);
-    }
-
-    /** A silent server is waited for only if it has led the stream: it may be paused, with publishes in its sockets. */
-    private boolean mayRespond(String server, Start start) {
-        Heartbeat last = cluster.livePeers().online().get(server);
-        StreamRecord stream = cluster.catalog().find(start.stream);
-        if (last == null || stream == null || elections.isDisconnected(server)) {
-            return false;
-        }
-        return !elections.isSilent(server)
-                || last.leads().containsKey(stream.assignment().group());
-    }
-
-    private CompletableFuture<Boolean> askForMarks(MarkRequest request) {
-        return with(request.number, successor -> successor.handover.askForMarks(request.group));
-    }
-
-    private CompletableFuture<Boolean> inherit(Inheritance inheritance) {
-        inheriting.remove(inheritance.number);
-        return with(inheritance.number, successor -> successor.handover.inherit(inheritance.publishes));
-    }
-
-    private CompletableFuture<Boolean> inheritLate(LateInheritance late) {
-        return with(late.number, successor -> {
-            if (late.isLast) {
-                successor.predecessors.remove(late.predecessor);
-            } else {
-                successor.predecessors.add(late.predecessor);
-            }
-            return successor.handover.inheritLate(late.publishes);
-        });
-    }
-
-    /** Whether the stream runs here, and has asked its predecessors. */
-    private CompletableFuture<Boolean> hasSucceeded(StreamKey key) {
-        Start start = running.get(key);
-        return CompletableFuture.completedFuture(start != null && !inheriting.contains(start.number));
-    }
-
-    private CompletableFuture<Boolean> with(long number, Function<Successor, CompletableFuture<Boolean>> work) {
-        Successor successor = successors.get(number);
-        return successor == null ? CompletableFuture.completedFuture(false) : work.apply(successor);
-    }
-
-    // ---- as the predecessor ----
 
     private void hold(Leader stopped) {
-        Leader earlier = holding.put(stopped.start.stream, stopped);
-        if (earlier != null && earlier.start.created.equals(stopped.start.created)) {
+        Leader earlier = holding.put(stopped.start.stream(), stopped);
+        if (earlier != null && earlier.start.created().equals(stopped.start.created())) {
             giveWay(earlier, stopped.start);
         } else if (earlier != null) {
             earlier.handover.end();
@@ -277,20 +104,20 @@ final class Handovers {
         Start start = stopped.start;
         long since = cluster.clusterClock().nanoTime();
         after(TIMEOUT, () -> awaitSuccessor(start, since));
-        review(List.of(start.stream));
+        review(List.of(start.stream()));
     }
 
     /** Without a quorum it unsubscribes, so that publishers get "no responders". */
     private void awaitSuccessor(Start start, long sinceNanos) {
-        Leader stopped = holding.get(start.stream);
+        Leader stopped = holding.get(start.stream());
         if (stopped == null || !stopped.start.equals(start)) {
             return;
         }
         if (isOverdue(sinceNanos)) {
-            end(start.stream);
+            end(start.stream());
             return;
         }
-        if (!reachesQuorumOf(start.stream)) {
+        if (!reachesQuorumOf(start.stream())) {
             stopped.handover.unsubscribe();
         }
         endIfPassedOver(stopped);
@@ -300,13 +127,13 @@ final class Handovers {
 
     /** A successor that had no route to this server has not asked it. One of release 0.5.0 rejects the question. */
     private void endIfPassedOver(Leader stopped) {
-        StreamKey key = stopped.start.stream;
+        StreamKey key = stopped.start.stream();
         StreamRecord stream = cluster.catalog().find(key);
         String leader = stream == null ? null : stream.assignment().leaderIn(cluster.livePeers());
         if (leader == null || leader.equals(cluster.self())) {
             return;
         }
-        askSlow(leader, HAS_SUCCEEDED, key)
+        calls.ask(leader, HAS_SUCCEEDED, key)
                 .exceptionally(failure -> !elections.isGone(leader))
                 // A request of the successor that has just arrived goes first.
                 .thenAccept(hasSucceeded -> after(REJECTION_DELAY, () -> {
@@ -328,26 +155,24 @@ final class Handovers {
 
     /** A leader that was paused may hear from its successor before it knows that it is deposed, and one that has led briefly before it has inherited. */
     private CompletableFuture<Boolean> giveWayTo(Start successor) {
-        Start own = running.get(successor.stream);
+        Start own = successors.running(successor.stream());
         Start deposed = own != null && successor.mayFollow(own) ? own : null;
         return cluster.attempts()
                 .await(SLOW_TIMEOUT, () -> isReadyFor(successor, deposed))
                 .thenCompose(hasStopped -> {
-                    Leader stopped = holding.get(successor.stream);
+                    Leader stopped = holding.get(successor.stream());
                     if (stopped == null || !successor.mayFollow(stopped.start)) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    holding.remove(successor.stream);
+                    holding.remove(successor.stream());
                     return giveWay(stopped, successor);
                 });
     }
 
     private boolean isReadyFor(Start successor, @Nullable Start deposed) {
-        Leader stopped = holding.get(successor.stream);
-        return (deposed == null || !deposed.equals(running.get(successor.stream)))
-                && (stopped == null
-                        || !successor.mayFollow(stopped.start)
-                        || !inheriting.contains(stopped.start.number));
+        Leader stopped = holding.get(successor.stream());
+        return (deposed == null || !deposed.equals(successors.running(successor.stream())))
+                && (stopped == null || !successor.mayFollow(stopped.start) || !successors.isInheriting(stopped.start));
     }
 
     /** Completes when the successor may store its own publishes. One of release 0.5.0 takes no late ones. */
@@ -369,17 +194,20 @@ final class Handovers {
                 .whenComplete((done, failure) -> stopped.handover.end());
         // Publishes wait for the next leader, or get "no responders", only where they find no subscription.
         cluster.attempts()
-                .await(SLOW_TIMEOUT, () -> ended.isDone() || elections.isGone(successor.server) || isDeleted(successor))
+                .await(
+                        SLOW_TIMEOUT,
+                        () -> ended.isDone() || elections.isGone(successor.server()) || isDeleted(successor))
                 .thenRun(stopped.handover::unsubscribe);
         return handedOver.thenApply(areInherited -> true);
     }
 
     /** Never fails: a successor of release 0.4.0 rejects the request, and inherits all publishes. */
     private CompletableFuture<Boolean> haveMarked(Leader stopped, Start successor) {
-        String id = ShortHash.of(successor.server + ' ' + successor.number);
-        String group = SuccessorMarks.group(id, clusterOf(successor.server).equals(clusterOf(cluster.self())));
+        String id = ShortHash.of(successor.server() + ' ' + successor.number());
+        String group = SuccessorMarks.group(id, clusterOf(successor.server()).equals(clusterOf(cluster.self())));
         return cluster.onControl(stopped.handover.leaveTo(group))
-                .thenCompose(done -> askSlow(successor.server, ASK_FOR_MARKS, new MarkRequest(successor.number, group)))
+                .thenCompose(done ->
+                        calls.ask(successor.server(), ASK_FOR_MARKS, new MarkRequest(successor.number(), group)))
                 .exceptionally(failure -> false);
     }
 
@@ -393,15 +221,15 @@ final class Handovers {
             stopped.handover.unsubscribe();
         }
         return cluster.onControl(
-                        stopped.handover.handOver(successor.lastSequence, successor.directlyFollows(stopped.start)))
+                        stopped.handover.handOver(successor.lastSequence(), successor.directlyFollows(stopped.start)))
                 .thenCompose(held -> held.map(publishes ->
-                                askSlow(successor.server, INHERIT, new Inheritance(successor.number, publishes)))
+                                calls.ask(successor.server(), INHERIT, new Inheritance(successor.number(), publishes)))
                         .orElse(CompletableFuture.completedFuture(false)));
     }
 
     /** Passes on what has arrived, until a drain brings nothing, and the predecessors of this leader have ended too. */
     private CompletableFuture<Boolean> handOverLate(Leader stopped, Start successor, long sinceNanos, int drains) {
-        boolean mayEnd = drains > 0 && !successors.containsKey(stopped.start.number);
+        boolean mayEnd = drains > 0 && !successors.mayInheritLate(stopped.start);
         boolean mustEnd = (mayEnd && drains >= LATE_DRAINS_MAX) || isClosed || isOverdue(sinceNanos);
         if (mustEnd) {
             stopped.handover.unsubscribe();
@@ -425,26 +253,17 @@ final class Handovers {
     }
 
     private boolean isDeleted(Start start) {
-        StreamRecord stream = cluster.catalog().find(start.stream);
-        return stream == null || !stream.created().equals(start.created);
+        StreamRecord stream = cluster.catalog().find(start.stream());
+        return stream == null || !stream.created().equals(start.created());
     }
 
     private CompletableFuture<Boolean> sendLate(Leader stopped, Start successor, boolean isLast, byte[] publishes) {
-        String name = cluster.self() + ' ' + stopped.start.number;
-        return askSlow(successor.server, INHERIT_LATE, new LateInheritance(successor.number, name, isLast, publishes))
+        String name = cluster.self() + ' ' + stopped.start.number();
+        return calls.ask(
+                        successor.server(),
+                        INHERIT_LATE,
+                        new LateInheritance(successor.number(), name, isLast, publishes))
                 .exceptionally(failure -> false);
-    }
-
-    /** Calls a server, and waits for as long as that is connected. */
-    private <Q> CompletableFuture<Boolean> askSlow(String server, Call<Q, Boolean> call, Q question) {
-        CompletableFuture<Boolean> answer =
-                cluster.replicas().calls().askUntilCancelled(server, call, question, cluster.control());
-        cluster.after(
-                LATE_MARGIN,
-                () -> cluster.attempts()
-                        .await(SLOW_TIMEOUT, () -> answer.isDone() || elections.isGone(server))
-                        .thenRun(() -> answer.cancel(false)));
-        return answer;
     }
 
     private CompletableFuture<Void> pause(Duration delay) {
@@ -517,27 +336,15 @@ final class Handovers {
 
         @Override
         public void started(PublishHandover handover, long lastSequence, CompletableFuture<Void> subscribed) {
-            cluster.control().execute(() -> {
-                Start made = startOf(key, definition, lastSequence);
-                start = made;
-                running.put(key, made);
-                if (streamOwners.acting().stream().anyMatch(owner -> owner.takeIfNew(key))) {
-                    handover.stopInheriting();
-                } else {
-                    Successor successor = new Successor(handover, new HashSet<>());
-                    successors.put(made.number, successor);
-                    inheriting.add(made.number);
-                    subscribed.whenCompleteAsync(
-                            (done, failure) -> askPredecessors(made, successor), cluster.control());
-                }
-            });
+            cluster.control()
+                    .execute(() -> start = successors.started(key, definition, lastSequence, handover, subscribed));
         }
 
         @Override
         public boolean stopped(PublishHandover handover, boolean isDeleted) {
             boolean holds = !isDeleted && expectsSuccessor(key);
             cluster.control().execute(() -> {
-                running.remove(key, start);
+                successors.stopped(key, start);
                 if (holds) {
                     hold(new Leader(Objects.requireNonNull(start), handover));
                 }
