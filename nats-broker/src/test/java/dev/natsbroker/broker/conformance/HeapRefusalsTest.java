@@ -117,4 +117,27 @@ class HeapRefusalsTest extends RefusalFixture {
 
         Await.until(() -> "a total of " + before + ", not " + budget().total(), () -> budget().total() == before);
     }
+
+    @Test
+    void shouldGetBackWhatAConsumerHasNeededToCatchUp() {
+        start("");
+        RawClient client = client().send("SUB in 1\r\n");
+        client.send("PUB $JS.API.STREAM.CREATE.S in 12\r\n{\"name\":\"S\"}\r\n").readLine();
+        client.readLine();
+        String consumer = "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"c\",\"ack_policy\":\"all\"}}";
+        client.send("PUB $JS.API.CONSUMER.CREATE.S.c in " + consumer.length() + "\r\n" + consumer + "\r\n")
+                .readLine();
+        client.readLine();
+        long bound = budget().total() + 100_000;
+        client.send("PUB S 0\r\n\r\n".repeat(599) + "PUB S 5\r\nfinal\r\n");
+        client.send("PUB $JS.API.CONSUMER.MSG.NEXT.S.c in 3\r\n600\r\n").readUntil("final");
+        Await.until("a counted table", () -> budget().total() > bound);
+
+        client.send("PUB $JS.ACK.S.c.1.600.600.1.0 0\r\n\r\n");
+
+        Await.until("a released table", () -> {
+            server.advance(Duration.ofSeconds(5));
+            return budget().total() < bound;
+        });
+    }
 }

@@ -4,6 +4,9 @@ import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.runtime.Timers;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** What the readers of one consumer make it hold of the {@link HeapBudget}. It may always have a few of each, so it never stops. Owned by the lane. */
 final class ConsumerHeap {
@@ -15,9 +18,13 @@ final class ConsumerHeap {
     /** Smaller changes are not counted, so that most pull requests touch nothing that lanes share. */
     private static final long STEP_BYTES = 1024;
 
+    /** An empty table is kept this long, so that a busy consumer does not allocate one for each batch. */
+    private static final long SHRINK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final ConsumerContext context;
     private final HeapBudget.Share ofPending;
     private final HeapBudget.Share ofRequests;
+    private Timers.@Nullable Timer shrinkTimer;
 
     ConsumerHeap(ConsumerContext context) {
         this.context = context;
@@ -37,6 +44,18 @@ final class ConsumerHeap {
 
     void countPending() {
         ofPending.set(context.isOpen ? context.state.pending().capacity() * PENDING_BYTES : 0);
+        if (!context.isOpen) {
+            context.timers.cancel(shrinkTimer);
+            shrinkTimer = null;
+        } else if (shrinkTimer == null && context.state.pending().canShrink()) {
+            shrinkTimer = context.timers.after(SHRINK_NANOS, this::shrink);
+        }
+    }
+
+    private void shrink() {
+        shrinkTimer = null;
+        context.state.pending().shrink();
+        countPending();
     }
 
     /** Whether one more pull request may wait; reports it if not. */

@@ -494,6 +494,18 @@ public final class PendingMessages {
         slots[hole] = 0;
     }
 
+    /** Whether it is empty, and has more than its first capacity. */
+    public boolean canShrink() {
+        return size == 0 && sequences.length > FIRST_CAPACITY;
+    }
+
+    /** Frees its arrays if it {@link #canShrink}. */
+    public void shrink() {
+        if (canShrink()) {
+            release();
+        }
+    }
+
     /** The number of entries for which it has allocated. */
     public int capacity() {
         return sequences.length;

@@ -117,6 +117,16 @@ public interface ReadableStore {
         return 0;
     }
 
+    /** The lowest {@link #lostLastOf} of any subject at or after {@code fromSequence}, or 0. */
+    default long nextLostLast(long fromSequence) {
+        return 0;
+    }
+
+    /** Whether a sequence is the {@link #lostLastOf} of a subject. */
+    default boolean isLostLast(long sequence) {
+        return sequence > 0 && nextLostLast(sequence) == sequence;
+    }
+
     /**
      * Reads the last message of a literal subject; returns whether it has one.
      *

@@ -57,7 +57,7 @@ final class AgeLimit {
     private final MarkerWriter markers;
     private final TtlDeadlines ttls = new TtlDeadlines();
 
-    /** The age deadlines of messages whose future timestamps would block the expiry of later messages. */
+    /** The age deadlines of messages whose future timestamps would block the expiry of later messages, and of lost ones. */
     private final TtlDeadlines ahead = new TtlDeadlines();
 
     private final StoredMessage message = new StoredMessage();
@@ -71,6 +71,12 @@ final class AgeLimit {
 
     /** Messages below this sequence are gone, never expire by age, or are {@link #ahead}. */
     private long ageFrom;
+
+    /** The lost last messages of subjects below this sequence are {@link #ahead}. */
+    private long lostFrom;
+
+    /** By how many the deadlines exceeded the messages after they were last pruned: lost messages keep theirs. */
+    private long surplusTtls;
 
     AgeLimit(
             StreamContext context,
@@ -110,8 +116,9 @@ final class AgeLimit {
     }
 
     private void forgetGone() {
-        if (ttls.size() > 2 * store.messages() + GONE_MAX) {
-            ttls.retain(store::has);
+        if (ttls.size() > 2 * store.messages() + surplusTtls + GONE_MAX) {
+            ttls.retain(sequence -> store.has(sequence) || store.isLostLast(sequence));
+            surplusTtls = Math.max(0, ttls.size() - store.messages());
         }
     }
 
@@ -123,6 +130,7 @@ final class AgeLimit {
 
     private void restartAges() {
         ageFrom = 0;
+        lostFrom = 0;
         ahead.clear();
     }
 
@@ -245,12 +253,15 @@ final class AgeLimit {
     /** Reads the first message that can expire by age; returns its deadline. */
     private long nextByAge() {
         long maxAge = context.config().maxAgeNanos();
-        if (maxAge <= 0 || store.messages() == 0) {
+        if (maxAge <= 0) {
             return Long.MAX_VALUE;
         }
         for (int i = 0; i < PASSED_MAX; i++) {
             long sequence = store.nextMatching(SubjectFilter.ALL, Math.max(ageFrom, store.firstSequence()));
             if (sequence == 0) {
+                long last = store.lastSequence();
+                long newest = store.lastTimeNanos() == 0 ? times.now() : times.storedAt(last, store.lastTimeNanos());
+                addLostBelow(last + 1, MessageTimes.later(newest, maxAge));
                 return Long.MAX_VALUE;
             }
             if (!store.read(sequence, message)) {
@@ -258,6 +269,7 @@ final class AgeLimit {
                 continue;
             }
             long deadline = MessageTimes.later(storedAt(message), maxAge);
+            addLostBelow(sequence, deadline);
             if (!times.wasAhead(sequence, message.timeNanos())) {
                 return deadline;
             }
@@ -267,6 +279,19 @@ final class AgeLimit {
             ageFrom = sequence + 1;
         }
         return MORE_TO_PASS;
+    }
+
+    /** The time of a lost message is unknown, so it gets the deadline of a later one, unless it may have had a TTL of "never". */
+    private void addLostBelow(long sequence, long deadline) {
+        if (context.config().allowMsgTtl()) {
+            return;
+        }
+        for (long lost = store.nextLostLast(lostFrom);
+                lost > 0 && lost < sequence;
+                lost = store.nextLostLast(lostFrom)) {
+            ahead.add(lost, deadline);
+            lostFrom = lost + 1;
+        }
     }
 
     private int expireByAge(long now, int work) {
@@ -296,6 +321,8 @@ final class AgeLimit {
             try {
                 if (store.read(sequence, message)) {
                     expire(cause);
+                } else if (store.isLostLast(sequence)) {
+                    listeners.removeMessage(context, sequence, false, cause);
                 }
             } catch (MissingMessageException e) {
                 deadlines.add(sequence, now);

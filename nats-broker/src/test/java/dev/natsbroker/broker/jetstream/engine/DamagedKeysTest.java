@@ -174,4 +174,66 @@ class DamagedKeysTest {
                 .isNotEmpty()
                 .allMatch(line -> line.contains(blob.toString()) && !line.contains(".seg"));
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFreeItByMaxAgeAndNoSooner(boolean isAnotherKeyRenewed) throws IOException {
+        ColdStream stream = new ColdStream(",'max_msgs_per_subject':1,'max_age':6000000000");
+        stream.ask("s.other", "", "");
+        stream.pass(3);
+        stream.ask("s.key", "", "newest");
+        stream.stop();
+        stream.damage("newest");
+        stream.start();
+
+        for (int second = 0; second < 10; second++) {
+            if (second < 6) {
+                assertThat(stream.api("DIRECT.GET.S.s.key", "")).startsWith("NATS/1.0 500");
+            }
+            if (isAnotherKeyRenewed) {
+                stream.ask("s.other", "", "");
+            }
+            stream.pass(1);
+        }
+
+        assertFreeForGood(stream);
+    }
+
+    @Test
+    void shouldFreeItByItsTtlAndKeepOneThatNeverExpires() throws IOException {
+        ColdStream stream = new ColdStream(",'allow_msg_ttl':true,'max_age':20000000000");
+        stream.ask("s.key", "Nats-TTL: 18s", "newest");
+        stream.ask("s.kept", "Nats-TTL: never", "lasting");
+        stream.pass(16); // an idle stream releases its buffers
+        stream.damage("newest");
+        stream.damage("lasting");
+        assertThat(stream.api("DIRECT.GET.S.s.key", "")).startsWith("NATS/1.0 500");
+
+        stream.pass(6);
+
+        assertThat(stream.api("DIRECT.GET.S.s.kept", "")).startsWith("NATS/1.0 500");
+        assertFreeForGood(stream);
+    }
+
+    @Test
+    void shouldReportAndPostponeAScheduleWithItAsSource() throws IOException {
+        ColdStream stream = new ColdStream(",'allow_msg_schedules':true");
+        stream.ask("s.key", "", "newest");
+        stream.ask(
+                "s.plan",
+                "Nats-Schedule: @at 2026-11-25T12:00:02Z\r\nNats-Schedule-Target: s.due\r\nNats-Schedule-Source: s.key",
+                "");
+        stream.stop();
+        stream.damage("newest");
+        stream.start();
+
+        stream.pass(3);
+        stream.ask("s.key", "", "replaced");
+        stream.pass(3);
+        assertThat(stream.api("DIRECT.GET.S.s.due", "")).startsWith("NATS/1.0 404");
+        stream.pass(8);
+
+        assertThat(stream.api("DIRECT.GET.S.s.due", "")).endsWith("replaced");
+        assertThat(stream.server.log).anyMatch(line -> line.contains("s.plan") && line.contains("is damaged"));
+    }
 }

@@ -162,10 +162,21 @@ class PublishesInFlightTest {
         shouldAnswerEachWithTheReserve(seed);
 
         assertThat(answers.values().stream()
-                        .filter(heard -> heard.get(0).contains("\"err_code\":10077"))
+                        .filter(heard -> heard.get(0).contains("\"err_code\":10008"))
                         .count())
                 .as("unknown outcomes")
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void shouldNotCallAnUnknownOutcomeAFailure(long seed) throws IOException {
+        shouldAnswerEachWithoutTheReserve(seed);
+
+        assertThat(answers.values().stream().flatMap(List::stream))
+                .filteredOn(answer -> answer.contains("may still be stored"))
+                .isNotEmpty()
+                .allMatch(answer -> answer.contains("\"err_code\":10008"));
     }
 
     @Test

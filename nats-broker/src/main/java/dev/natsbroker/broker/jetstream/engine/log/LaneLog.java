@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.LogListener;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
@@ -225,8 +226,12 @@ public final class LaneLog implements LogListener {
     @Override
     public void stalled() {
         Throwable error = current.writeError();
+        // Not 10077, which clients take for proof that the message is not stored.
+        ApiError unavailable = JetStreamError.CLUSTER_NOT_AVAILABLE.toError();
         commits()
-                .rejectPublishers(JetStreamError.STREAM_STORE_FAILED.with(
+                .rejectPublishers(new ApiError(
+                        unavailable.code(),
+                        unavailable.errCode(),
                         (error == null ? "no space left on device" : FailureText.of(error))
                                 + ": the message is not on disk, but may still be stored when there is space"));
     }

@@ -262,6 +262,16 @@ public final class FileStreamStore implements StreamStore {
     }
 
     @Override
+    public long nextLostLast(long fromSequence) {
+        LostSubjects lost = context.damage().subjects();
+        long sequence = lost.next(fromSequence);
+        while (sequence > 0 && !context.damage().isLost(sequence)) {
+            sequence = lost.next(sequence + 1);
+        }
+        return sequence;
+    }
+
+    @Override
     public boolean has(long sequence) {
         return messages.segments().has(sequence);
     }
@@ -434,6 +444,7 @@ public final class FileStreamStore implements StreamStore {
         if (!context.health().hasFailed()) {
             messages.subjects().maintain(isIdle);
             metadata.extras().ids().maintain(isIdle);
+            messages.writer().sealIfIndexFull();
             shrinking.tick();
         }
     }

@@ -32,6 +32,9 @@ final class IdleShrinking {
 
     /** To be called every few seconds. */
     void tick() {
+        if (messages.capture().tickBackoffs()) {
+            areSegmentsSettled = false;
+        }
         if (hasChanged()) {
             lastSequence = messages.totals().last();
             messageCount = messages.totals().messages();

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ public final class StoredPrefix {
         StreamFiles files = new StreamFiles(directory);
         try {
             CheckpointFile checkpoint = CheckpointFile.read(disk, files.checkpoint(), asset);
-            return checkpoint.segments().isEmpty() || disk.exists(files.lost())
+            return checkpoint.segments().isEmpty() || DamageLog.listsLosses(disk, files.lost())
                     ? null
                     : new StoredPrefix(disk, files, checkpoint);
         } catch (DamagedFileException | NoSuchFileException e) {

@@ -205,7 +205,7 @@ public final class DirectGet {
 
     private static boolean readAt(ReadableStore store, long sequence, StoredMessage into) {
         boolean isRead = store.read(sequence, into);
-        if (!isRead && (store.has(sequence) || store.lostLastMatching(SubjectFilter.ALL, sequence) == sequence)) {
+        if (!isRead && (store.has(sequence) || store.isLostLast(sequence))) {
             throw MissingMessageException.damaged(sequence);
         }
         return isRead;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -62,7 +63,16 @@ final class ScheduledPublish {
         if (parsed == null || next == MessageSchedule.NEVER || !hasTarget) {
             return false;
         }
-        StoredMessage content = content(store);
+        StoredMessage content;
+        try {
+            content = content(store);
+        } catch (MissingMessageException e) {
+            if (!e.isDamaged()) {
+                throw e;
+            }
+            report(entry, e.error());
+            return true;
+        }
         String following = parsed.repeats() ? text(next, parsed.zone()) : "purge";
         byte[] headerBlock = headers(entry, content, following);
         byte[] payload = Arrays.copyOfRange(

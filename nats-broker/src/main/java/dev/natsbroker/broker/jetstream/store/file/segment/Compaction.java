@@ -67,6 +67,8 @@ final class Compaction {
     String problem;
     /** Whether all was read, so that a failure says nothing against the old files. */
     boolean isRead;
+    /** Whether the disk has failed a read. */
+    boolean isUnreadable;
 
     /** Messages that turned out to be damaged. */
     final List<Long> damaged = new ArrayList<>();
@@ -166,6 +168,7 @@ final class Compaction {
                 throw e;
             }
             context.readErrors().note(path, e);
+            isUnreadable = true;
             return null;
         }
     }

@@ -19,7 +19,7 @@ record Compactions(StoreContext context, FileStoreOptions options, IndexMemory m
     void capture(SegmentCheckpoint work, List<List<Segment>> planned) {
         long bytesLeft = (long) options.compactionsMax() * options.segmentBytes();
         for (List<Segment> group : wanted(planned)) {
-            if (group.stream().anyMatch(work.erasures::containsKey)) {
+            if (group.stream().anyMatch(each -> each.backoffTicks > 0 || work.erasures.containsKey(each))) {
                 continue;
             }
             if (bytesLeft > 0) {

@@ -62,6 +62,12 @@ final class Segment {
     /** The number of the checkpoint at which a compaction last ran to its end. */
     long triedAt;
 
+    /** The ticks for which it is not compacted, because the disk has failed to read it. */
+    int backoffTicks;
+
+    /** The back-off after the next such failure. */
+    int nextBackoffTicks;
+
     final Deletions deleted = new Deletions();
 
     @Nullable

@@ -22,6 +22,9 @@ public final class SegmentCapture {
     /** An empty newest segment larger than this is replaced by a new one. */
     private static final int EMPTY_MAX = 64 << 10;
 
+    private static final int BACKOFF_TICKS_MIN = 4;
+    private static final int BACKOFF_TICKS_MAX = 512;
+
     private final StoreContext context;
     private final FileStoreOptions options;
     private final Compactions compactions;
@@ -47,6 +50,9 @@ public final class SegmentCapture {
     private long droppedAt;
 
     private boolean isShrinkRequested;
+
+    /** The segments with {@link Segment#backoffTicks}. */
+    private final List<Segment> backingOff = new ArrayList<>();
 
     SegmentCapture(
             StoreContext context,
@@ -186,6 +192,7 @@ public final class SegmentCapture {
 
     private boolean isReclaimable(Segment segment) {
         return !segment.damaged
+                && segment.backoffTicks == 0
                 && (segment == segments.newest()
                         ? segment.messages == 0 && segment.length > EMPTY_MAX
                         : segment.isMostlyDead());
@@ -369,7 +376,24 @@ public final class SegmentCapture {
         }
         if (compaction.hasSucceeded()) {
             replaceFiles(compaction);
+        } else if (compaction.isUnreadable) {
+            backOff(segment);
         }
+    }
+
+    /** A bad sector can block the disk for seconds with each attempt. Only the first failure is retried at once. */
+    private void backOff(Segment segment) {
+        segment.backoffTicks = segment.nextBackoffTicks;
+        segment.nextBackoffTicks = Math.min(BACKOFF_TICKS_MAX, Math.max(BACKOFF_TICKS_MIN, 2 * segment.backoffTicks));
+        if (segment.backoffTicks > 0) {
+            backingOff.add(segment);
+        }
+    }
+
+    /** To be called every few seconds; returns whether a segment may be compacted again. */
+    public boolean tickBackoffs() {
+        backingOff.forEach(segment -> segment.backoffTicks--);
+        return backingOff.removeIf(segment -> segment.backoffTicks == 0);
     }
 
     /** Only another checkpoint deletes the old files. */
@@ -377,6 +401,7 @@ public final class SegmentCapture {
         SegmentContents contents = compaction.result;
         for (Segment segment : compaction.segments) {
             replacedBytes += segment.isMostlyDead() ? segment.storedBytes : 0;
+            segment.nextBackoffTicks = 0;
             segment.triedAt = compaction.number();
             segment.needless = contents == null;
             if (contents != null) {

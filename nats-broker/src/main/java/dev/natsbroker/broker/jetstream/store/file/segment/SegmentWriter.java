@@ -309,6 +309,21 @@ public final class SegmentWriter {
         }
     }
 
+    /** Seals the newest segment if its index has to leave the heap: the append that would do so may never come. */
+    public void sealIfIndexFull() {
+        if (!segments.isNewestIndexFull()
+                || context.log().isFull()
+                || !context.missing().isEmpty()) {
+            return;
+        }
+        flushIfPossible();
+        if (!full && !context.health().rejectsChanges()) {
+            sealUpTo(totals.last());
+            context.progress().markDirty();
+            context.log().requestCheckpoint(); // which writes the index file
+        }
+    }
+
     /** Discards the buffered records and deletions: on a full disk no space is spent on messages that are all deleted. */
     void dropTail() {
         Segment newest = segments.newest();

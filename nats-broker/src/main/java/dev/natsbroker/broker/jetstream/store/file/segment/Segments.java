@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
-import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentFile;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
@@ -220,7 +219,7 @@ public final class Segments {
         return index;
     }
 
-    /** Gives a segment its index and, if it is sealed, counts it in the budget. */
+    /** Gives a segment its index, and counts it in the budget. */
     void attach(Segment segment, SegmentIndex index) {
         segment.index = index;
         if (segment.sealed) {
@@ -229,6 +228,7 @@ public final class Segments {
             remember(segment, index);
             evict(segment);
         }
+        report();
     }
 
     /** Counts the index of a segment that has become sealed. */
@@ -266,15 +266,29 @@ public final class Segments {
                 if (contents.fits(segment) && !contents.lacksNames(segment.deleted)) {
                     return contents;
                 }
-            } catch (DamagedFileException | java.nio.file.NoSuchFileException e) {
+            } catch (IOException e) {
                 // derived data, which can be rebuilt from the segment
-                context.requireDamage(path(segment), e);
+                if (!context.isDamage(e)) {
+                    requireIntactWithoutIndex(segment, e);
+                }
                 segment.indexed = false;
             }
         }
         SegmentContents contents = scan(segment).contents(segment.generation, segment.length);
         segment.listed = contents.deletes();
         return contents;
+    }
+
+    /** Only an intact segment replaces its index file, which may be readable again later, and alone knows what damaged records held. */
+    void requireIntactWithoutIndex(Segment segment, IOException failure) throws IOException {
+        ContentsCollector collector = new ContentsCollector(segment.first);
+        SegmentScan scan = SegmentScan.read(context.disk(), path(segment), segment.written);
+        scan.forEach(collector, true);
+        if (scan.length() < segment.written || !collector.damage(segment.last).isEmpty()) {
+            throw failure;
+        }
+        context.readErrors().note(context.files().index(segment.first, segment.generation), failure);
+        context.progress().markDirty();
     }
 
     /** Reads a segment's file as far as it is written. */

@@ -30,11 +30,11 @@ final class ShrinkPlan {
     /** The loaded index has an entry for each sequence, also where there is no message. */
     private static final int MERGED_SPAN_MAX = SegmentHeader.SPAN_MAX / 2;
 
+    private final StoreContext context;
     private final FileStoreOptions options;
     private final Segments segments;
     private final SegmentWriter writer;
     private final Map<BlobName, Long> unreferenced;
-    private final boolean isIntact;
 
     /** Adjacent sealed segments, each list of which becomes one. */
     private final List<List<Segment>> groups = new ArrayList<>();
@@ -62,11 +62,11 @@ final class ShrinkPlan {
         this.segments = segments;
         this.writer = writer;
         this.unreferenced = links.unreferencedBytes();
-        this.isIntact = isIntact(context);
+        this.context = context;
         double excess = 0;
         long olderChangedAt = Math.max(0, droppedAt - 1);
         for (Segment segment : segments.all()) {
-            if (segment.damaged || segment.needless) {
+            if (segment.damaged || segment.needless || segment.backoffTicks > 0) {
                 run = List.of();
             } else {
                 excess += spaceOf(segment) + options.segmentOverheadBytes() - STREAM_FACTOR * segment.bytes;
@@ -129,10 +129,16 @@ final class ShrinkPlan {
     }
 
     private boolean continuesRun(Segment segment) {
-        return isIntact
-                && !run.isEmpty()
+        return !run.isEmpty()
+                && isIntactBetween(run.get(0).first, segment.last)
                 && runBytes + segment.bytes <= options.mergedBytesMax()
                 && segment.last - run.get(0).first < MERGED_SPAN_MAX;
+    }
+
+    /** A merged segment shows each sequence of its range that it lacks as removed. */
+    private boolean isIntactBetween(long first, long last) {
+        long lost = context.damage().sequences().next(first);
+        return context.missing().isEmpty() && (lost == 0 || lost > last);
     }
 
     private long spaceOf(Segment segment) {
@@ -153,7 +159,7 @@ final class ShrinkPlan {
         if (segment == segments.newest() && writer.listsOnly()) {
             SequenceRanges needed = writer.neededDeletions();
             long kept = SegmentWriter.EMPTY_LENGTH_MAX + needed.encode(new byte[needed.encodedMax()], 0);
-            return isIntact && segment.length > 2 * kept ? segment.length - kept : 0;
+            return isIntact(context) && segment.length > 2 * kept ? segment.length - kept : 0;
         }
         IndexLayout index = segment.layout;
         long rows = index.isSparse() || IndexLayout.prefersSparse(index.rows(), segment.messages, segment.liveLength())

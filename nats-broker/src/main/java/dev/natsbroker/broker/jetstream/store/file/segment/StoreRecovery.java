@@ -272,7 +272,7 @@ public final class StoreRecovery {
         }
         segment.compactedAt =
                 header == null ? 0 : header.compactedAt(); // at worst, lists of deletions are kept for longer
-        SegmentContents indexed = segment.indexed ? indexOf(segment) : null;
+        SegmentContents indexed = segment.indexed ? readableIndexOf(segment) : null;
         if (indexed != null && whole) {
             return indexed;
         }
@@ -288,6 +288,15 @@ public final class StoreRecovery {
             copyOfDeletions().forEach(found.deletes()::add);
         }
         return found;
+    }
+
+    private @Nullable SegmentContents readableIndexOf(Segment segment) throws IOException {
+        try {
+            return indexOf(segment);
+        } catch (IOException e) {
+            messages.segments().requireIntactWithoutIndex(segment, e);
+            return null;
+        }
     }
 
     /** After a power loss, the inline file may be longer although the extents are not. */

@@ -197,6 +197,15 @@ public final class DamageLog {
         }
     }
 
+    /** Whether a file lists lost messages, or is too damaged to tell. A repair leaves one that lists none. */
+    public static boolean listsLosses(Disk disk, Path path) throws IOException {
+        DamageLog log = new DamageLog(null, false);
+        if (disk.exists(path)) {
+            log.load(disk, path);
+        }
+        return log.sequences.count() > 0 || !log.isEmpty();
+    }
+
     private static FileFrame readEitherKind(Disk disk, Path path) throws IOException {
         try {
             return FileFrame.read(disk, path, FileFrame.LOST);

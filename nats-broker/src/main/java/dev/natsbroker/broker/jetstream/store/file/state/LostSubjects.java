@@ -6,8 +6,9 @@ import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public final class LostSubjects {
 
     private final boolean isWanted;
     private final Runnable onChange;
+    private final NavigableMap<Long, byte[]> bySequence = new TreeMap<>();
     private @Nullable SubjectTable table;
 
     LostSubjects(boolean isWanted, Runnable onChange) {
@@ -47,6 +49,11 @@ public final class LostSubjects {
             table = all;
             if (known > 0 || all.size() < SUBJECTS_MAX) {
                 all.put(subject, offset, length, 1, sequence, sequence);
+                bySequence.remove(known);
+                byte[] other = bySequence.put(sequence, Arrays.copyOfRange(subject, offset, offset + length));
+                if (other != null) { // a damaged record may have claimed a wrong subject
+                    all.put(other, 0, other.length, 0, 0, 0);
+                }
                 onChange.run();
             }
         }
@@ -62,12 +69,19 @@ public final class LostSubjects {
         return id == SubjectTable.NONE ? 0 : all.last(id);
     }
 
+    /** The first damaged message at or after {@code from}, or 0. */
+    public long next(long from) {
+        Long sequence = isEmpty() ? null : bySequence.ceilingKey(from);
+        return sequence == null ? 0 : sequence;
+    }
+
     /** Forgets a subject unless its damaged message is later than {@code sequence}. */
     public void forgetUpTo(byte[] subject, int offset, int length, long sequence) {
         SubjectTable all = table;
         long known = sequenceOf(subject, offset, length);
         if (all != null && known > 0 && known <= sequence) {
             all.put(subject, offset, length, 0, 0, 0);
+            bySequence.remove(known);
             table = all.size() == 0 ? null : all;
             onChange.run();
         }
@@ -83,21 +97,18 @@ public final class LostSubjects {
 
     /** The matching subjects whose damaged messages are in a range, {@code to} inclusive. */
     public List<Entry> between(SubjectFilter filter, long from, long to) {
-        SubjectTable all = table;
-        if (all == null) {
+        if (isEmpty() || from > to) {
             return List.of();
         }
-        IntStream candidates = filter.isLiteral()
-                ? filter.filters().stream()
-                        .mapToInt(each -> all.find(each, 0, each.length))
-                        .filter(id -> id != SubjectTable.NONE)
-                : IntStream.range(0, all.limit()).filter(all::isLive);
-        return candidates
-                .filter(id -> all.last(id) >= from && all.last(id) <= to)
-                .filter(id -> filter.matches(all.array(id), all.offset(id), all.length(id)))
-                .mapToObj(id -> new Entry(
-                        Arrays.copyOfRange(all.array(id), all.offset(id), all.offset(id) + all.length(id)),
-                        all.last(id)))
+        if (filter.isLiteral()) {
+            return filter.filters().stream()
+                    .map(each -> new Entry(each, sequenceOf(each, 0, each.length)))
+                    .filter(each -> each.sequence >= Math.max(1, from) && each.sequence <= to)
+                    .toList();
+        }
+        return bySequence.subMap(from, true, to, true).entrySet().stream()
+                .filter(each -> filter.matches(each.getValue(), 0, each.getValue().length))
+                .map(each -> new Entry(each.getValue(), each.getKey()))
                 .toList();
     }
 
