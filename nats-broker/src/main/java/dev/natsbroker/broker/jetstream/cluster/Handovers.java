@@ -22,9 +22,11 @@ import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,6 +73,7 @@ final class Handovers {
     private final Map<StreamKey, Leader> holding = new LinkedHashMap<>();
     private final SharedWait drain;
     private final SharedWait lateDrain;
+    private final Set<PublishHandover> unended = new LinkedHashSet<>();
     private int handingOver;
     private volatile boolean isClosed;
 
@@ -178,6 +181,7 @@ final class Handovers {
     /** Completes when the successor may store its own publishes. One of release 0.5.0 takes no late ones. */
     private CompletableFuture<Boolean> giveWay(Leader stopped, Start successor) {
         handingOver++;
+        unended.add(stopped.handover);
         long since = cluster.clusterClock().nanoTime();
         CompletableFuture<Boolean> takesLate = sendLate(stopped, successor, false, new byte[0]);
         CompletableFuture<Boolean> handedOver = haveMarked(stopped, successor)
@@ -191,7 +195,10 @@ final class Handovers {
                 .whenComplete((areInherited, failure) -> handingOver--)
                 .thenCompose(areInherited -> takesLate)
                 .thenCompose(isAnnounced -> isAnnounced ? handOverLate(stopped, successor, since, 0) : takesLate)
-                .whenComplete((done, failure) -> stopped.handover.end());
+                .whenComplete((done, failure) -> {
+                    unended.remove(stopped.handover);
+                    stopped.handover.end();
+                });
         // Publishes wait for the next leader, or get "no responders", only where they find no subscription.
         cluster.attempts()
                 .await(
@@ -302,9 +309,13 @@ final class Handovers {
         return cluster.attempts()
                 .await(SHUTDOWN_TIMEOUT, isHandedOver)
                 .thenCompose(over -> cluster.attempts()
-                        .await(ORDER_TIMEOUT, () -> heldBytes.get() == 0 || isHandedOver.getAsBoolean()))
+                        .await(
+                                ORDER_TIMEOUT,
+                                () -> (heldBytes.get() == 0 || isHandedOver.getAsBoolean())
+                                        && unended.stream().noneMatch(PublishHandover::expectsLate)))
                 .thenRun(() -> {
                     isClosed = true;
+                    unended.forEach(PublishHandover::unsubscribe);
                     review(List.copyOf(holding.keySet()));
                 });
     }

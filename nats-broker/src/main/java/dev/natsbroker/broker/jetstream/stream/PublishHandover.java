@@ -102,6 +102,7 @@ public final class PublishHandover {
     private boolean hasStarted;
     private boolean hasOpened;
     private boolean opensForRequest;
+    private volatile boolean hasHeldWithoutReply;
 
     /** @param receiver stores a publish, or rejects it if the stream has stopped */
     PublishHandover(
@@ -166,6 +167,9 @@ public final class PublishHandover {
     }
 
     private boolean hold(Message message, @Nullable SuccessorMarks marks) {
+        if (!message.hasReply()) {
+            hasHeldWithoutReply = true;
+        }
         HeldPublish copy = HeldPublish.of(message);
         return coordinator != null
                 && coordinator.reserve(copy.memoryBytes())
@@ -363,6 +367,11 @@ public final class PublishHandover {
             offered = left.stream().filter(each -> !each.hasReply()).toList();
             return areInherited;
         });
+    }
+
+    /** Whether the stream has publishers whose late messages only this leader could pass on. */
+    public boolean expectsLate() {
+        return hasHeldWithoutReply;
     }
 
     /** The publishes for the successor to {@link #inheritLate}; {@link #settle} has to follow. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
@@ -134,6 +136,7 @@ final class PublishReceiver implements LaneReceiver {
     }
 
     private void dispatch() {
+        long before = store.lastSequence();
         try {
             if (incoming.isOfFastBatch()) {
                 batches.fast(incoming);
@@ -147,7 +150,9 @@ final class PublishReceiver implements LaneReceiver {
                 throw e;
             }
             logFailure(e);
-            commit.refused(commit.failure(), incoming);
+            // A recovery may bring back what the store has taken, and clients take only 10008 for an unknown outcome.
+            boolean isInDoubt = store.lastSequence() > before && e instanceof MissingMessageException;
+            commit.refused(isInDoubt ? JetStreamError.CLUSTER_NOT_AVAILABLE.toError() : commit.failure(), incoming);
         }
     }
 

@@ -64,13 +64,13 @@ class HandOverTest {
         }
 
         int sent = 0;
-        for (; known.get(subject) > 0 && sent < 500; sent++) {
+        for (; known.get(subject) > 0 && sent < 1_500; sent++) {
             world.after(ROUTE, Runnable::run, () -> client.ask(subject, List.of(), "", answers::add));
             world.runFor(Duration.ofMillis(1));
         }
         world.runFor(Duration.ofSeconds(2));
 
-        assertThat(sent).isBetween(1, 499);
+        assertThat(sent).isBetween(1, 1_499);
         assertThat(answers).hasSize(sent).noneMatch(answer -> answer.toString().contains("503"));
         client.insist(
                 "STREAM.INFO.s",

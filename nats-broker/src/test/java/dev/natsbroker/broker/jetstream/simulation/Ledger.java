@@ -295,7 +295,9 @@ final class Ledger {
         assertThat(handled)
                 .as("what the consumer of %s has passed", kind)
                 .containsAll(held.headMap(floor + 1).keySet());
-        checkBalance(held.keySet(), consumer);
+        if (!world.hasInterruptedChange) { // a store that has failed cannot log its last counts
+            checkBalance(held.keySet(), consumer);
+        }
         return held + " " + consumer.path("missed") + " " + floor + " " + consumer.at("/delivered/stream_seq") + " "
                 + consumer.get("num_ack_pending");
     }

@@ -158,7 +158,7 @@ final class ShrinkPlan {
     private long gainOf(Segment segment) {
         if (segment == segments.newest() && writer.listsOnly()) {
             SequenceRanges needed = writer.neededDeletions();
-            long kept = SegmentWriter.EMPTY_LENGTH_MAX + needed.encode(new byte[needed.encodedMax()], 0);
+            long kept = (long) SegmentWriter.EMPTY_LENGTH_MAX + needed.encode(new byte[needed.encodedMax()], 0);
             return isIntact(context) && segment.length > 2 * kept ? segment.length - kept : 0;
         }
         IndexLayout index = segment.layout;
