@@ -93,7 +93,7 @@ class OptionsInUseTest {
     void shouldReadEachFieldOfAStreamAndOfAConsumerOutsideTheirChecks() {
         List<String> passive = List.of(JETSTREAM + ".model", JETSTREAM + ".rules", PackageTable.BASE + ".monitoring");
 
-        assertThat(unreadBelow(StreamConfig.class, passive)).containsExactly("StreamConfig.description");
+        assertThat(unreadBelow(StreamConfig.class, passive)).isEmpty();
         // Consumers read the limits through ParallelKeys and SubjectLimitRules, which also know their metadata keys.
         assertThat(unreadBelow(ConsumerConfig.class, passive))
                 .containsExactly("ConsumerConfig.maxAckPending", "ConsumerConfig.maxAckPendingPerSubject");

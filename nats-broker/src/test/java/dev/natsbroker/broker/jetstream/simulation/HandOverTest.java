@@ -71,7 +71,9 @@ class HandOverTest {
         world.runFor(Duration.ofSeconds(2));
 
         assertThat(sent).isBetween(1, 1_499);
-        assertThat(answers).hasSize(sent).noneMatch(answer -> answer.toString().contains("503"));
+        assertThat(answers)
+                .hasSize(sent)
+                .noneMatch(answer -> answer.hasStatus(503) || answer.payload().contains("error"));
         client.insist(
                 "STREAM.INFO.s",
                 "",
