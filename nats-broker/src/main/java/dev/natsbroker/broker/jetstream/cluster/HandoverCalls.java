@@ -59,6 +59,7 @@ record HandoverCalls(ClusterContext cluster, Elections elections) {
             new Call<>("ask-for-marks", MarkRequest.class, Boolean.class);
     static final Call<Inheritance, Boolean> INHERIT = new Call<>("inherit", Inheritance.class, Boolean.class);
 
+    static final Call<Inheritance, Boolean> INHERIT_PAGE = new Call<>("inherit-page", Inheritance.class, Boolean.class);
     static final Call<LateInheritance, Boolean> INHERIT_LATE =
             new Call<>("inherit-late", LateInheritance.class, Boolean.class);
 

@@ -4,6 +4,7 @@ import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.ASK_FOR_MARK
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.HAS_SUCCEEDED;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT_LATE;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT_PAGE;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.ORDER_TIMEOUT;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.SLOW_TIMEOUT;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.SUCCEED;
@@ -19,7 +20,9 @@ import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.stream.PublishHandover;
+import dev.natsbroker.broker.jetstream.stream.PublishHandover.PublishPage;
 import dev.natsbroker.broker.message.SuccessorMarks;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +57,13 @@ final class Handovers {
     private static final int LATE_DRAINS_MAX = 20;
 
     private static final int DIGESTS_MAX = 100_000;
-    private static final long HELD_BYTES_MAX = 16 << 20;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** What may be held with any heap, and what a successor of release 0.5.0 takes in its one page. */
+    private static final int HELD_BYTES_MIN = 16 << 20;
+
+    private static final long HELD_BYTES_MAX = 512 << 20;
+    private static final int HELD_PART_OF_HEAP = 4;
 
     /** For the publishes behind an echo: accounts use other connections, and leaf nodes are further away. */
     private static final Duration LATE_MARGIN = Duration.ofMillis(500);
@@ -191,9 +201,9 @@ final class Handovers {
                 .exceptionally(failure -> false);
         CompletableFuture<Boolean> ended = handedOver
                 .thenCompose(areInherited -> pause(areInherited ? Duration.ZERO : REJECTION_DELAY)
-                        .thenCompose(over -> cluster.onControl(stopped.handover.settle(areInherited))))
-                .whenComplete((areInherited, failure) -> handingOver--)
-                .thenCompose(areInherited -> takesLate)
+                        .thenCompose(over -> cluster.onControl(stopped.handover.settle())))
+                .whenComplete((settled, failure) -> handingOver--)
+                .thenCompose(settled -> takesLate)
                 .thenCompose(isAnnounced -> isAnnounced ? handOverLate(stopped, successor, since, 0) : takesLate)
                 .whenComplete((done, failure) -> {
                     unended.remove(stopped.handover);
@@ -229,9 +239,29 @@ final class Handovers {
         }
         return cluster.onControl(
                         stopped.handover.handOver(successor.lastSequence(), successor.directlyFollows(stopped.start)))
-                .thenCompose(held -> held.map(publishes ->
-                                calls.ask(successor.server(), INHERIT, new Inheritance(successor.number(), publishes)))
-                        .orElse(CompletableFuture.completedFuture(false)));
+                .thenCompose(mayInherit -> mayInherit
+                        ? sendPages(
+                                stopped,
+                                staysSubscribed ? PAGE_BYTES : HELD_BYTES_MIN,
+                                page -> calls.ask(
+                                        successor.server(),
+                                        page.isLast() || !staysSubscribed ? INHERIT : INHERIT_PAGE,
+                                        new Inheritance(successor.number(), page.publishes())))
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    /** Returns whether the successor has taken all that is offered. */
+    private CompletableFuture<Boolean> sendPages(
+            Leader stopped, int pageBytes, Function<PublishPage, CompletableFuture<Boolean>> sending) {
+        return cluster.onControl(stopped.handover.offer(pageBytes))
+                .thenCompose(page -> sending.apply(page).thenCompose(isTaken -> {
+                    if (isTaken) {
+                        stopped.handover.confirm(page);
+                    }
+                    return isTaken && !page.isLast()
+                            ? sendPages(stopped, pageBytes, sending)
+                            : CompletableFuture.completedFuture(isTaken);
+                }));
     }
 
     /** Passes on what has arrived, until a drain brings nothing, and the predecessors of this leader have ended too. */
@@ -241,10 +271,12 @@ final class Handovers {
         if (mustEnd) {
             stopped.handover.unsubscribe();
         }
-        return cluster.onControl(stopped.handover.offerLate()).thenCompose(late -> {
-            boolean isQuiet = mayEnd && late.length == 0;
-            return sendLate(stopped, successor, mustEnd, late)
-                    .thenCompose(areInherited -> cluster.onControl(stopped.handover.settle(areInherited)))
+        return cluster.onControl(stopped.handover.offerLate()).thenCompose(hasLate -> {
+            boolean isQuiet = mayEnd && !hasLate;
+            return sendPages(
+                            stopped,
+                            PAGE_BYTES,
+                            page -> sendLate(stopped, successor, mustEnd && page.isLast(), page.publishes()))
                     .thenCompose(areInherited -> {
                         if (mustEnd || !areInherited) {
                             return CompletableFuture.completedFuture(areInherited);
@@ -364,8 +396,10 @@ final class Handovers {
         }
 
         @Override
-        public boolean reserve(int bytes) {
-            boolean fits = heldBytes.addAndGet(bytes) <= HELD_BYTES_MAX;
+        public boolean reserve(int bytes, HeapBudget heap) {
+            long free = heap.limit() - heap.total();
+            long max = Math.max(HELD_BYTES_MIN, Math.min(HELD_BYTES_MAX, free / HELD_PART_OF_HEAP));
+            boolean fits = heldBytes.addAndGet(bytes) <= max;
             if (!fits) {
                 free(bytes);
             }

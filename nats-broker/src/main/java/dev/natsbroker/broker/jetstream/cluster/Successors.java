@@ -4,6 +4,7 @@ import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.ASK_FOR_MARK
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.HAS_SUCCEEDED;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT_LATE;
+import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.INHERIT_PAGE;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.NO_TERM;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.ORDER_TIMEOUT;
 import static dev.natsbroker.broker.jetstream.cluster.HandoverCalls.SLOW_TIMEOUT;
@@ -61,6 +62,9 @@ final class Successors {
     void start() {
         cluster.answer(ASK_FOR_MARKS, this::askForMarks);
         cluster.answer(INHERIT, this::inherit);
+        cluster.answer(
+                INHERIT_PAGE,
+                page -> with(page.number(), successor -> successor.handover.inheritPage(page.publishes())));
         cluster.answer(INHERIT_LATE, this::inheritLate);
         cluster.answer(HAS_SUCCEEDED, this::hasSucceeded);
     }

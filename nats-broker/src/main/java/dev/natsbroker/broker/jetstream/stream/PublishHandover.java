@@ -6,13 +6,16 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -54,7 +57,7 @@ public final class PublishHandover {
         boolean stopped(PublishHandover handover, boolean isDeleted);
 
         /** Counts memory for a held publish; false if too much is held. */
-        boolean reserve(int bytes);
+        boolean reserve(int bytes, HeapBudget heap);
 
         /** Releases reserved memory. */
         void free(int bytes);
@@ -62,6 +65,10 @@ public final class PublishHandover {
         /** How many more publishes the streams of this server may remember for a late predecessor. */
         Semaphore digests();
     }
+
+    /** The first {@code count} of the publishes that a successor is to inherit. */
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
+    public record PublishPage(byte[] publishes, int count, boolean isLast) {}
 
     private enum Phase {
         /** Holds publishes, because a predecessor may have earlier ones. */
@@ -88,8 +95,8 @@ public final class PublishHandover {
     private final List<Held> held = new ArrayList<>(0);
     private final long startSequence;
 
-    /** What the successor was sent, and has not confirmed. */
-    private List<HeldPublish> offered = List.of();
+    /** What the successor is to inherit, and has not confirmed. */
+    private final Queue<HeldPublish> offered = new ArrayDeque<>(0);
 
     /** Null unless it may inherit, or receive a copy of what it has inherited. */
     private @Nullable PublishCopies copies;
@@ -172,7 +179,7 @@ public final class PublishHandover {
         }
         HeldPublish copy = HeldPublish.of(message);
         return coordinator != null
-                && coordinator.reserve(copy.memoryBytes())
+                && coordinator.reserve(copy.memoryBytes(), context.host().heap())
                 && held.add(new Held(copy, marks, context.services().clock().nanoTime()));
     }
 
@@ -220,6 +227,20 @@ public final class PublishHandover {
     /** Takes what a predecessor has {@linkplain #handOver handed over}; returns false if later publishes have been stored already. */
     public CompletableFuture<Boolean> inherit(byte[] publishes) {
         return ask(() -> openWith(HeldPublish.decode(publishes)));
+    }
+
+    /** The same for a page that is not the last, so that it keeps holding its own publishes. */
+    public CompletableFuture<Boolean> inheritPage(byte[] publishes) {
+        return ask(() -> {
+            if (phase != Phase.INHERITING || copies == null) {
+                return false;
+            }
+            for (HeldPublish publish : HeldPublish.decode(publishes)) {
+                copies.inherit(publish.view());
+                runSafely(() -> receiver.accept(publish.view()));
+            }
+            return true;
+        });
     }
 
     /** Takes {@linkplain #offerLate late} publishes; returns false if it can no longer tell which of them it has. */
@@ -338,34 +359,55 @@ public final class PublishHandover {
      *
      * @param lastSequence the stream's last sequence when the successor started
      * @param isNextTerm whether the successor is known to be the first to run the stream after this one
-     * @return the held publishes for the successor to {@link #inherit}; empty if it must not
+     * @return whether the successor may {@link #inherit} the {@linkplain #offer offered} publishes
      */
-    public CompletableFuture<Optional<byte[]>> handOver(long lastSequence, boolean isNextTerm) {
+    public CompletableFuture<Boolean> handOver(long lastSequence, boolean isNextTerm) {
         return ask(() -> {
             if (phase != Phase.HOLDING) {
-                return Optional.empty();
+                return false;
             }
             context.host().flushShare();
             openWith(List.of());
             phase = Phase.HANDED_OVER;
-            offered = uncommitted.takeAfter(lastSequence);
+            offered.addAll(uncommitted.takeAfter(lastSequence));
             offered.addAll(takeHeld());
             if (!isNextTerm && lastSequence != commit.committed()) {
-                return Optional.empty();
+                return false;
             }
             commit.committedElsewhere(lastSequence);
-            return Optional.of(HeldPublish.encode(offered));
+            return true;
+        });
+    }
+
+    /** The next publishes for the successor, of about this size. */
+    public CompletableFuture<PublishPage> offer(int bytesMax) {
+        return ask(() -> {
+            List<HeldPublish> page = new ArrayList<>();
+            long bytes = 0;
+            for (Iterator<HeldPublish> rest = offered.iterator(); rest.hasNext() && bytes < bytesMax; ) {
+                HeldPublish next = rest.next();
+                page.add(next);
+                bytes += next.memoryBytes();
+            }
+            return new PublishPage(HeldPublish.encode(page), page.size(), page.size() == offered.size());
+        });
+    }
+
+    /** The successor has inherited the page that was offered last. */
+    public void confirm(PublishPage page) {
+        execute(() -> {
+            for (int i = 0; i < page.count; i++) {
+                offered.remove();
+            }
         });
     }
 
     /** Rejects the publishes in doubt, and the requests that the successor has not inherited. Its other publishes are offered again. */
-    public CompletableFuture<Boolean> settle(boolean areInherited) {
+    public CompletableFuture<Boolean> settle() {
         return ask(() -> {
             commit.rejectDeferred();
-            List<HeldPublish> left = areInherited ? List.of() : offered;
-            left.stream().filter(HeldPublish::hasReply).forEach(each -> reject(each.view()));
-            offered = left.stream().filter(each -> !each.hasReply()).toList();
-            return areInherited;
+            offered.stream().filter(HeldPublish::hasReply).forEach(each -> reject(each.view()));
+            return offered.removeIf(HeldPublish::hasReply);
         });
     }
 
@@ -374,13 +416,12 @@ public final class PublishHandover {
         return hasHeldWithoutReply;
     }
 
-    /** The publishes for the successor to {@link #inheritLate}; {@link #settle} has to follow. */
-    public CompletableFuture<byte[]> offerLate() {
+    /** Adds what has arrived since to the {@linkplain #offer offered} publishes; returns whether there are any. */
+    public CompletableFuture<Boolean> offerLate() {
         return ask(() -> {
             context.host().flushShare();
-            offered = new ArrayList<>(offered);
             offered.addAll(takeHeld());
-            return HeldPublish.encode(offered);
+            return !offered.isEmpty();
         });
     }
 
@@ -407,7 +448,7 @@ public final class PublishHandover {
             unsubscribe.run();
             commit.rejectDeferred();
             offered.forEach(each -> reject(each.view()));
-            offered = List.of();
+            offered.clear();
             takeHeld().forEach(each -> reject(each.view()));
         });
     }

@@ -234,6 +234,18 @@ class PublishHandoverTest {
         assertNoneWithoutReplyLost();
     }
 
+    @Test
+    void shouldHandOverMoreThanFitsIntoOneCall() {
+        client.order("STREAM.LEADER.STEPDOWN.s", "");
+        for (int i = 0; i < 60; i++) {
+            client.publish("s", "", "0".repeat(200_000) + ++published);
+            world.runFor(Duration.ofMillis(3));
+        }
+        publishUntilReplaced();
+
+        assertAllStoredInOrder();
+    }
+
     private void assertNoneWithoutReplyLost() {
         List<Integer> stored = stored();
         assertThat(IntStream.rangeClosed(1, published).filter(number -> number % 2 == 1 && !stored.contains(number)))
