@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HandOverTest {
     private static final Duration ROUTE = Duration.ofMillis(15);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(2).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 
