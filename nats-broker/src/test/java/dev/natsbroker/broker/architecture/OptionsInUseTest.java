@@ -94,9 +94,8 @@ class OptionsInUseTest {
         List<String> passive = List.of(JETSTREAM + ".model", JETSTREAM + ".rules", PackageTable.BASE + ".monitoring");
 
         assertThat(unreadBelow(StreamConfig.class, passive)).isEmpty();
-        // Consumers read the limits through ParallelKeys and SubjectLimitRules, which also know their metadata keys.
-        assertThat(unreadBelow(ConsumerConfig.class, passive))
-                .containsExactly("ConsumerConfig.maxAckPending", "ConsumerConfig.maxAckPendingPerSubject");
+        // Consumers read the limit through ParallelKeys, which also knows its metadata key.
+        assertThat(unreadBelow(ConsumerConfig.class, passive)).containsExactly("ConsumerConfig.maxAckPending");
     }
 
     @Test
