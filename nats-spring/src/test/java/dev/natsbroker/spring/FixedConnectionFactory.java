@@ -5,7 +5,16 @@ import io.nats.client.Connection;
 import java.util.concurrent.CompletableFuture;
 
 /** Hands out a connection that somebody else made. */
-public record FixedConnectionFactory(Connection connection) implements NatsConnectionFactory {
+public record FixedConnectionFactory(Connection connection, NatsClock clock) implements NatsConnectionFactory {
+    public FixedConnectionFactory(Connection connection) {
+        this(connection, NatsClock.system());
+    }
+
+    @Override
+    public NatsClock getClock() {
+        return clock;
+    }
+
     @Override
     public String getName() {
         return "default";

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.client.Producer;
 import dev.natsbroker.spring.client.Producers;
@@ -53,6 +54,7 @@ public final class DefaultNatsConnectionFactory
     private final PublishCounts publishCounts;
     private final PartitionRoutes partitionRoutes = new PartitionRoutes();
     private volatile NatsScheduler scheduler = NatsScheduler.system();
+    private volatile NatsClock clock = NatsClock.system();
     private volatile @Nullable Producer producer;
     private volatile boolean running;
     private volatile boolean draining;
@@ -90,6 +92,18 @@ public final class DefaultNatsConnectionFactory
      */
     public void setScheduler(NatsScheduler scheduler) {
         this.scheduler = scheduler;
+        this.clock = NatsClock.of(scheduler);
+    }
+
+    /**
+     * Follows the scheduler.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public NatsClock getClock() {
+        return clock;
     }
 
     /**

@@ -1,9 +1,11 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.NatsClock;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.JetStreamOptions;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,16 @@ public interface NatsConnectionFactory {
      */
     default JetStreamOptions getJetStreamOptions() {
         return JetStreamOptions.defaultOptions();
+    }
+
+    /**
+     * Returns the time and the threads for all that works with this connection.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default NatsClock getClock() {
+        return NatsClock.system();
     }
 
     /** Returns whether the connection has not been needed yet, so that it is neither established nor pending. */

@@ -1,0 +1,123 @@
+package dev.natsbroker.spring;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
+
+/**
+ * The time and the threads of a connection's listeners, relay, locks and provisioning. The time passes as the system's does, and jumps forward
+ * when a test moves its {@link NatsScheduler}. It does not stand still with that scheduler: the server's timers go on, and so must the
+ * listeners of a test that only holds up the retries of its publishes. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public final class NatsClock {
+    private static final NatsClock SYSTEM = new NatsClock(NatsScheduler.system());
+
+    /** How soon a waiting thread notices that the time was moved. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final NatsScheduler scheduler;
+    private final boolean canJump;
+
+    private long lastSystemTime = System.nanoTime();
+    private long lastSchedulerTime;
+    private long skippedNanos;
+
+    /** A wait with a limit in real time, such as {@code CountDownLatch::await}, which returns whether its condition holds. */
+    @FunctionalInterface
+    public interface TimedWait {
+        boolean await(long time, TimeUnit unit) throws InterruptedException;
+    }
+
+    private NatsClock(NatsScheduler scheduler) {
+        this.scheduler = scheduler;
+        this.canJump = !(scheduler instanceof SystemScheduler);
+        this.lastSchedulerTime = scheduler.nanoTime();
+    }
+
+    public static NatsClock system() {
+        return SYSTEM;
+    }
+
+    /** Creates a clock. Its times cannot be compared with those of another. */
+    public static NatsClock of(NatsScheduler scheduler) {
+        return new NatsClock(scheduler);
+    }
+
+    public long nanoTime() {
+        return canJump ? timeWithJumps() : System.nanoTime();
+    }
+
+    /** The system's time is read on both sides, so that a scheduler in real time never seems to have jumped. */
+    private synchronized long timeWithJumps() {
+        long before = System.nanoTime();
+        long schedulerTime = scheduler.nanoTime();
+        long after = System.nanoTime();
+        long moved = schedulerTime - lastSchedulerTime;
+        if (moved > after - lastSystemTime + 2 * POLL_NANOS) {
+            skippedNanos += moved;
+        }
+        lastSystemTime = before;
+        lastSchedulerTime = schedulerTime;
+        return after + skippedNanos;
+    }
+
+    public long deadlineAfter(Duration time) {
+        return nanoTime() + time.toNanos();
+    }
+
+    public boolean hasPassed(long deadline) {
+        return nanoTime() - deadline >= 0;
+    }
+
+    /** Zero if the deadline has passed. */
+    public Duration timeUntil(long deadline) {
+        return Duration.ofNanos(Math.max(0, deadline - nanoTime()));
+    }
+
+    /** Repeats a wait until its condition holds or the deadline has passed, and returns whether it holds. Asks at least once. */
+    public boolean awaitUntil(long deadline, TimedWait wait) throws InterruptedException {
+        do {
+            long left = Math.max(0, deadline - nanoTime());
+            if (wait.await(canJump ? Math.min(left, POLL_NANOS) : left, TimeUnit.NANOSECONDS)) {
+                return true;
+            }
+        } while (!hasPassed(deadline));
+        return false;
+    }
+
+    public void sleep(Duration time) throws InterruptedException {
+        awaitUntil(deadlineAfter(time), (left, unit) -> {
+            unit.sleep(left);
+            return false;
+        });
+    }
+
+    /** Runs a task, which may block, on a thread of the scheduler. That has the given name meanwhile, for logs and thread dumps. */
+    public void execute(String threadName, Runnable task) {
+        scheduler.execute(() -> {
+            Thread thread = Thread.currentThread();
+            String former = thread.getName();
+            thread.setName(threadName);
+            try {
+                task.run();
+            } finally {
+                thread.setName(former);
+            }
+        });
+    }
+
+    /** Runs a task on a thread of the scheduler after a delay, unless the result is cancelled before that. */
+    public Future<?> schedule(Runnable task, Duration delay) {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        var unused = due.thenRun(() -> scheduler.execute(task));
+        if (canJump) {
+            scheduler.schedule(() -> due.complete(true), delay);
+        }
+        return due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+}
