@@ -36,8 +36,10 @@ final class PackageTable {
         row("topology", "core");
         row("listener.method", "core", "support", "support.converter");
         row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
+        row("listener.jetstream.consumer", "topology", "core", "support");
         row(
                 "listener.jetstream",
+                "listener.jetstream.consumer",
                 "listener",
                 "listener.method",
                 "topology",

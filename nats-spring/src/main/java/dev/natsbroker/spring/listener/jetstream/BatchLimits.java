@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import io.nats.client.api.ConsumerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

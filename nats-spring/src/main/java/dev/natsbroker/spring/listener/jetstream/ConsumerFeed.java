@@ -2,6 +2,10 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.StreamPosition;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
+import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
+import dev.natsbroker.spring.listener.jetstream.consumer.OrderWatch;
+import dev.natsbroker.spring.listener.jetstream.consumer.Recovery;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -94,7 +98,11 @@ final class ConsumerFeed implements Recovery.Target {
                         settings.deadLetterSubject(), settings.jetStreamOptions(), settings.confirmTimeout());
         this.serverDeadLetters = new ServerDeadLetters(provisioner);
         this.recovery = new Recovery(
-                parts, consumer, partition == null ? parts.executor() : partition.executor(), connection, this);
+                new Recovery.Listener(settings.id(), settings.retryInterval(), parts.scheduler(), parts.onFailure()),
+                consumer.describe(),
+                partition == null ? parts.executor() : partition.executor(),
+                connection,
+                this);
         this.orderWatch = consumer.orderByKey() || consumer.orderByToken() != null
                 ? new OrderWatch(
                         provisioner,

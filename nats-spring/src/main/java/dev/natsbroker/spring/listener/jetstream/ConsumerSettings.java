@@ -1,6 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.listener.jetstream.consumer.KeyOrder;
+import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.topology.Provision;
+import io.nats.client.api.AckPolicy;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.ReplayPolicy;
 import java.time.Duration;
@@ -216,6 +219,29 @@ public record ConsumerSettings(
                 partition,
                 consumer,
                 mode,
+                filterSubjects,
+                deliverPolicy,
+                startSequence,
+                startTime,
+                ackWait,
+                maxAckPending,
+                maxDeliver,
+                headersOnly,
+                replayPolicy,
+                deliverGroup,
+                description,
+                provision,
+                inactiveThreshold,
+                orderByToken,
+                orderByKey);
+    }
+
+    ListenerConsumer declared(AckPolicy ackPolicy) {
+        return new ListenerConsumer(
+                stream,
+                consumer,
+                mode == DeliveryMode.PUSH,
+                ackPolicy,
                 filterSubjects,
                 deliverPolicy,
                 startSequence,

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.api.AckPolicy;
@@ -93,8 +94,7 @@ final class JetStreamConsumption {
         AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
         return new ConsumerProvisioner(
                 connection,
-                consumer,
-                ackPolicy,
+                consumer.declared(ackPolicy),
                 settings.jetStreamOptions(),
                 settings.deadLetterSubject(),
                 batches ? BatchLimits.maxAckPendingFor(settings) : null);

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.SubscriptionPermission;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives from a push consumer, whose max ack pending limits the messages in transit, and whose flow control their bytes. Thread-safe. */
 final class PushSource implements MessageSource {
     /** Flow control needs heartbeats, which repeat a request that was lost. */
-    static final Duration HEARTBEAT = Duration.ofSeconds(5);
+    static final Duration HEARTBEAT = ConsumerProvisioner.PUSH_HEARTBEAT;
 
     private final Connection connection;
     private final ConsumerConfiguration consumer;

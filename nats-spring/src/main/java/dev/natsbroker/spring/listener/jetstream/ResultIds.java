@@ -2,21 +2,19 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
+import dev.natsbroker.spring.listener.jetstream.consumer.ResultIdScheme;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
-import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain ListenerMessageIds position} at once. Calls block. Thread-safe.
  */
 final class ResultIds {
-    private static final String KEY = "spring.result_ids";
-    private static final String BY_POSITION = "position";
 
     /** Publishes one result. */
     interface Publisher {
@@ -45,15 +41,8 @@ final class ResultIds {
         this.options = options;
     }
 
-    /** Marks a consumer that is about to be created. */
-    static void mark(ConsumerConfiguration.Builder consumer) {
-        Map<String, String> metadata = new TreeMap<>(consumer.build().getMetadata());
-        metadata.put(KEY, BY_POSITION);
-        consumer.metadata(metadata);
-    }
-
     void use(ConsumerInfo consumer) {
-        if (BY_POSITION.equals(consumer.getConsumerConfiguration().getMetadata().get(KEY))) {
+        if (ResultIdScheme.isByPosition(consumer)) {
             bySequence.remove(consumer.getStreamName());
         } else {
             bySequence.add(consumer.getStreamName());

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.api.ConsumerInfo;
 import org.jspecify.annotations.Nullable;

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.JetStreamNotEnabledException;
 import dev.natsbroker.spring.core.StreamNotFoundException;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.TopologyException;
 import io.nats.client.Connection;
@@ -41,8 +42,7 @@ class ConsumerProvisionerTest {
     private ConsumerInfo provision(ConsumerSettings.Builder settings) {
         return new ConsumerProvisioner(
                         fixture.connection(),
-                        settings.build(),
-                        AckPolicy.Explicit,
+                        settings.build().declared(AckPolicy.Explicit),
                         JetStreamOptions.defaultOptions(),
                         null,
                         null)

@@ -11,6 +11,8 @@ import dev.natsbroker.spring.client.Producer;
 import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.client.PublishCounts;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.listener.jetstream.consumer.KeyOrder;
+import dev.natsbroker.spring.listener.jetstream.consumer.OrderWatch;
 import dev.natsbroker.spring.partition.PartitionRoutes;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.JetStreamOptions;

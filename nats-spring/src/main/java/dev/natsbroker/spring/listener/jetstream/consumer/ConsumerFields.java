@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.Difference;
@@ -15,11 +15,11 @@ final class ConsumerFields {
     private ConsumerFields() {}
 
     /** Applies the listener's settings to {@code builder}, leaving other fields unchanged. */
-    static void apply(ConsumerSettings wanted, AckPolicy ackPolicy, ConsumerConfiguration.Builder builder) {
+    static void apply(ListenerConsumer wanted, ConsumerConfiguration.Builder builder) {
         if (wanted.consumer() != null) {
             builder.durable(wanted.consumer()).name(wanted.consumer());
         }
-        builder.ackPolicy(ackPolicy);
+        builder.ackPolicy(wanted.ackPolicy());
         builder.filterSubjects(wanted.filterSubjects());
         if (wanted.deliverPolicy() != null) {
             builder.deliverPolicy(wanted.deliverPolicy());
@@ -47,14 +47,14 @@ final class ConsumerFields {
         if (wanted.inactiveThreshold() != null) {
             builder.inactiveThreshold(wanted.inactiveThreshold());
         }
-        if (wanted.mode() == DeliveryMode.PUSH) {
+        if (wanted.isPush()) {
             builder.deliverGroup(deliverGroup(wanted));
         }
         applyOrder(wanted, builder);
     }
 
     /** A consumer has one kind of order, and {@link MessageKeyOrder} changes the meaning of {@code max_ack_pending}. */
-    private static void applyOrder(ConsumerSettings wanted, ConsumerConfiguration.Builder builder) {
+    private static void applyOrder(ListenerConsumer wanted, ConsumerConfiguration.Builder builder) {
         ConsumerConfiguration before = builder.build();
         Map<String, String> metadata = before.getMetadata();
         if (wanted.orderByKey()) {
@@ -75,22 +75,22 @@ final class ConsumerFields {
     }
 
     /** With {@code maxAckPending = 1}, for example, a listener asks for the order of all messages. */
-    private static boolean contradictsParallelKeys(ConsumerSettings wanted, ConsumerConfiguration existing) {
+    private static boolean contradictsParallelKeys(ListenerConsumer wanted, ConsumerConfiguration existing) {
         return BrokerMetadata.PARALLEL_KEYS.configured(existing.getMetadata()) != null
                 && !wanted.orderByKey()
                 && (wanted.maxAckPending() != null || wanted.orderByToken() != null);
     }
 
-    static @Nullable String deliverGroup(ConsumerSettings wanted) {
+    static @Nullable String deliverGroup(ListenerConsumer wanted) {
         return wanted.deliverGroup() != null ? wanted.deliverGroup() : wanted.consumer();
     }
 
     /** Returns the fields of an existing consumer that differ from the listener's settings. */
-    static List<Difference> differences(ConsumerSettings wanted, AckPolicy ackPolicy, ConsumerConfiguration existing) {
+    static List<Difference> differences(ListenerConsumer wanted, ConsumerConfiguration existing) {
         Differences found = new Differences();
         boolean push = existing.getDeliverSubject() != null;
-        found.check("mode", push ? "push" : "pull", wanted.mode() == DeliveryMode.PUSH ? "push" : "pull");
-        found.check("ack_policy", existing.getAckPolicy(), ackPolicy);
+        found.check("mode", push ? "push" : "pull", wanted.isPush() ? "push" : "pull");
+        found.check("ack_policy", existing.getAckPolicy(), wanted.ackPolicy());
         found.check("filter_subjects", subjects(existing.getFilterSubjects()), subjects(wanted.filterSubjects()));
         found.check("deliver_policy", existing.getDeliverPolicy(), wanted.deliverPolicy());
         found.check("opt_start_seq", existing.getStartSequence(), wanted.startSequence());
@@ -98,7 +98,7 @@ final class ConsumerFields {
                 "opt_start_time",
                 existing.getStartTime() == null ? null : existing.getStartTime().toInstant(),
                 wanted.startTime() == null ? null : wanted.startTime().toInstant());
-        if (ackPolicy != AckPolicy.None) {
+        if (wanted.ackPolicy() != AckPolicy.None) {
             found.check("ack_wait", existing.getAckWait(), wanted.ackWait());
             if (wanted.orderByKey()) {
                 found.check("max_ack_pending (of each key, for orderBy)", existing.getMaxAckPending(), 1L);
@@ -117,7 +117,7 @@ final class ConsumerFields {
         found.check("headers_only", existing.isHeadersOnly(), wanted.headersOnly());
         found.check("replay_policy", existing.getReplayPolicy(), wanted.replayPolicy());
         found.check("inactive_threshold", existing.getInactiveThreshold(), wanted.inactiveThreshold());
-        if (push && wanted.mode() == DeliveryMode.PUSH) {
+        if (push && wanted.isPush()) {
             found.check("deliver_group", existing.getDeliverGroup(), deliverGroup(wanted));
         }
         if (contradictsParallelKeys(wanted, existing)) {

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.core.NatsConnectionException;
 import io.nats.client.Connection;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Recovers a consumption that has lost its consumer or failed to start. Retries until it consumes or is paused or stopped, and reports the
  * failure reason. Thread-safe; one thread retries at a time and may block on the server.
  */
-final class Recovery {
+public final class Recovery {
     private static final Logger log = LoggerFactory.getLogger(Recovery.class);
 
     private final String listener;
@@ -32,7 +32,7 @@ final class Recovery {
     private volatile @Nullable String lastFailure;
 
     /** The consumption to recover. */
-    interface Target {
+    public interface Target {
         /** Whether it is neither paused nor stopped. */
         boolean isWanted();
 
@@ -52,24 +52,28 @@ final class Recovery {
         void open();
     }
 
-    Recovery(
-            JetStreamConsumption.Parts parts,
-            ConsumerSettings consumer,
-            Executor executor,
-            Connection connection,
-            Target target) {
-        this.listener = parts.settings().id();
-        this.source = consumer.describe();
-        this.interval = parts.settings().retryInterval();
+    /**
+     * What the consumers of one listener have in common.
+     *
+     * @param onFailure notified once for each reason
+     */
+    public record Listener(
+            String id, Duration retryInterval, ScheduledExecutorService scheduler, Consumer<Throwable> onFailure) {}
+
+    /** @param source describes the consumer */
+    public Recovery(Listener listener, String source, Executor executor, Connection connection, Target target) {
+        this.listener = listener.id();
+        this.source = source;
+        this.interval = listener.retryInterval();
         this.connection = connection;
         this.executor = executor;
-        this.scheduler = parts.scheduler();
-        this.onFailure = parts.onFailure();
+        this.scheduler = listener.scheduler();
+        this.onFailure = listener.onFailure();
         this.target = target;
     }
 
     /** Starts recovery for the given {@code reason}, unless it is already in progress. */
-    void begin(String reason) {
+    public void begin(String reason) {
         if (target.isWanted() && recovering.compareAndSet(false, true)) {
             try {
                 executor.execute(() -> recover(reason));
@@ -130,7 +134,7 @@ final class Recovery {
     }
 
     /** Records that consuming has started. */
-    void succeeded() {
+    public void succeeded() {
         if (lastFailure != null) {
             log.info("Listener '{}' consumes from {}", listener, source);
         }
@@ -138,7 +142,7 @@ final class Recovery {
     }
 
     /** Records why consuming is not possible. */
-    void noteFailure(RuntimeException e) {
+    public void noteFailure(RuntimeException e) {
         String text = String.valueOf(e.getMessage());
         if (text.equals(lastFailure)) {
             log.debug("Listener '{}' still cannot consume: {}", listener, text);
@@ -156,8 +160,7 @@ final class Recovery {
     }
 
     /** The reason why the target is not consuming; null if it is. */
-    @Nullable
-    String lastFailure() {
+    public @Nullable String lastFailure() {
         return lastFailure;
     }
 }

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamFailures;
@@ -13,35 +13,34 @@ import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Ensures that a listener's consumer exists and matches its settings. Stateless apart from those settings; calls block. */
-final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
+public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerConsumer> {
+    public static final Duration PUSH_HEARTBEAT = Duration.ofSeconds(5);
+
     private final Connection connection;
-    private final ConsumerSettings settings;
-    private final AckPolicy ackPolicy;
+    private final ListenerConsumer settings;
     private final @Nullable DeadLetterProvisioner deadLetters;
     private final @Nullable MessageKeyOrder byKey;
 
     /** For a new consumer whose settings have none; null for the default of the server. */
     private final @Nullable Long maxAckPending;
 
-    ConsumerProvisioner(
+    public ConsumerProvisioner(
             Connection connection,
-            ConsumerSettings settings,
-            AckPolicy ackPolicy,
+            ListenerConsumer settings,
             JetStreamOptions options,
             @Nullable String deadLetterSubject,
             @Nullable Long maxAckPending) {
         super(connection, options, settings.provision(), Wisher.LISTENER);
         this.connection = connection;
         this.settings = settings;
-        this.ackPolicy = ackPolicy;
-        this.maxAckPending = ackPolicy == AckPolicy.None ? null : maxAckPending;
+        this.maxAckPending = settings.ackPolicy() == AckPolicy.None ? null : maxAckPending;
         this.byKey = settings.orderByKey() ? new MessageKeyOrder(settings, maxAckPending) : null;
-        this.deadLetters = deadLetterSubject == null || ackPolicy == AckPolicy.None
+        this.deadLetters = deadLetterSubject == null || settings.ackPolicy() == AckPolicy.None
                 ? null
                 : new DeadLetterProvisioner(settings, deadLetterSubject);
     }
@@ -51,7 +50,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
      *
      * @throws TopologyException if it is missing or does not match, and may not be created or updated
      */
-    ConsumerInfo consumer() {
+    public ConsumerInfo consumer() {
         ConsumerInfo found = provision(settings);
         MessageKeyOrder keys = byKey;
         ConsumerInfo info = keys == null ? found : ask(describe(settings), jetStream -> keys.align(jetStream, found));
@@ -64,7 +63,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     }
 
     /** Whether the consumer keeps the order that the listener asks for, if any. */
-    boolean keepsOrder(ConsumerInfo info) {
+    public boolean keepsOrder(ConsumerInfo info) {
         KeyOrder order = KeyOrder.of(settings);
         try {
             if (order != null) {
@@ -80,8 +79,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     }
 
     /** The existing consumer; null if it or its stream is missing. */
-    @Nullable
-    ConsumerInfo find() {
+    public @Nullable ConsumerInfo find() {
         try {
             return find(settings);
         } catch (TopologyException e) {
@@ -93,28 +91,28 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     }
 
     @Override
-    protected String stream(ConsumerSettings wanted) {
+    protected String stream(ListenerConsumer wanted) {
         return wanted.stream();
     }
 
     @Override
-    protected String name(ConsumerSettings wanted) {
-        return Objects.requireNonNull(wanted.consumer(), "consumer");
+    protected String name(ListenerConsumer wanted) {
+        return wanted.name();
     }
 
     @Override
-    protected List<Difference> differences(ConsumerSettings wanted, ConsumerInfo existing) {
-        return ConsumerFields.differences(wanted, ackPolicy, existing.getConsumerConfiguration());
+    protected List<Difference> differences(ListenerConsumer wanted, ConsumerInfo existing) {
+        return ConsumerFields.differences(wanted, existing.getConsumerConfiguration());
     }
 
     @Override
-    protected ConsumerInfo create(JetStreamManagement jetStream, ConsumerSettings wanted)
+    protected ConsumerInfo create(JetStreamManagement jetStream, ListenerConsumer wanted)
             throws IOException, JetStreamApiException {
         ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder().maxAckPending(maxAckPending);
-        ConsumerFields.apply(wanted, ackPolicy, builder);
-        ResultIds.mark(builder);
-        if (wanted.mode() == DeliveryMode.PUSH) {
-            builder.deliverSubject(connection.createInbox()).flowControl(PushSource.HEARTBEAT);
+        ConsumerFields.apply(wanted, builder);
+        ResultIdScheme.markByPosition(builder);
+        if (wanted.isPush()) {
+            builder.deliverSubject(connection.createInbox()).flowControl(PUSH_HEARTBEAT);
         }
         MessageKeyOrder.Creation creation = configuration -> deadLetters == null
                 ? jetStream.createConsumer(wanted.stream(), configuration)
@@ -123,11 +121,11 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     }
 
     @Override
-    protected ConsumerInfo update(JetStreamManagement jetStream, ConsumerSettings wanted, ConsumerInfo existing)
+    protected ConsumerInfo update(JetStreamManagement jetStream, ListenerConsumer wanted, ConsumerInfo existing)
             throws IOException, JetStreamApiException {
         ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder(existing.getConsumerConfiguration());
-        ConsumerFields.apply(wanted, ackPolicy, builder);
-        if (wanted.mode() == DeliveryMode.PULL) {
+        ConsumerFields.apply(wanted, builder);
+        if (!wanted.isPush()) {
             builder.deliverSubject(null).deliverGroup(null);
         }
         return jetStream.updateConsumer(wanted.stream(), builder.build());

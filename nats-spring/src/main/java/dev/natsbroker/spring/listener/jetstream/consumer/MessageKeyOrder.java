@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.topology.BrokerMetadata;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Orders a consumer by the keys of its messages. The order comes from {@code max_ack_pending = 1}, which every server keeps. The metadata only
  * lets a server that knows it deliver different keys in parallel, so a refusal of that is no failure. Immutable; calls block.
  */
-final class MessageKeyOrder {
+public final class MessageKeyOrder {
     private static final Logger log = LoggerFactory.getLogger(MessageKeyOrder.class);
     private static final BrokerMetadata KEYS = BrokerMetadata.PARALLEL_KEYS;
     private static final long KEYS_DEFAULT = 1_000;
@@ -27,11 +27,11 @@ final class MessageKeyOrder {
         ConsumerInfo create(ConsumerConfiguration configuration) throws IOException, JetStreamApiException;
     }
 
-    private final ConsumerSettings consumer;
+    private final ListenerConsumer consumer;
     private final String keys;
 
     /** @param otherwise the number of keys if the settings have no {@code maxAckPending}; null for the default */
-    MessageKeyOrder(ConsumerSettings consumer, @Nullable Long otherwise) {
+    MessageKeyOrder(ListenerConsumer consumer, @Nullable Long otherwise) {
         Integer wanted = consumer.maxAckPending();
         long fallback = otherwise == null ? KEYS_DEFAULT : otherwise;
         this.consumer = consumer;
@@ -39,7 +39,7 @@ final class MessageKeyOrder {
     }
 
     /** How many messages of all keys a consumer lets be unacknowledged; not positive for no limit. */
-    static long maxAckPendingOf(ConsumerConfiguration configuration) {
+    public static long maxAckPendingOf(ConsumerConfiguration configuration) {
         String inForce = KEYS.inForce(configuration.getMetadata());
         return inForce == null ? configuration.getMaxAckPending() : Long.parseLong(inForce);
     }

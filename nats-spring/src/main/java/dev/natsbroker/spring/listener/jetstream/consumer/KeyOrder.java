@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.topology.BrokerMetadata;
@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param filter matches all subjects of the listener
  * @param wildcard which {@code *} of the filter is the key, from 1
  */
-record KeyOrder(String filter, int wildcard) {
+public record KeyOrder(String filter, int wildcard) {
     private static final BrokerMetadata KEY = BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT;
 
     /** The rule of a listener; null if it is not ordered by a key. */
-    static @Nullable KeyOrder of(ConsumerSettings settings) {
+    static @Nullable KeyOrder of(ListenerConsumer settings) {
         return settings.orderByToken() == null ? null : of(settings.filterSubjects(), settings.orderByToken());
     }
 
     /** The rule whose key is the token at {@code position}, from 1. */
-    static KeyOrder of(List<String> subjects, int position) {
+    public static KeyOrder of(List<String> subjects, int position) {
         List<String> filter = subjects.stream()
                 .map(subject -> List.of(subject.split("\\.", -1)))
                 .reduce(KeyOrder::covering)

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsScheduler;
 import io.nats.client.api.ConsumerInfo;
@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
  * Notices that somebody has changed or replaced the consumer of a listener that orders by key, so that it no longer keeps the order. No server
  * announces that, so it asks from time to time. Thread-safe.
  */
-final class OrderWatch {
-    static final Duration INTERVAL = Duration.ofSeconds(5);
+public final class OrderWatch {
+    public static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(OrderWatch.class);
 
@@ -21,7 +21,7 @@ final class OrderWatch {
     private volatile long askedAt;
     private volatile boolean isAsking;
 
-    OrderWatch(ConsumerProvisioner provisioner, NatsScheduler scheduler, Runnable onLoss) {
+    public OrderWatch(ConsumerProvisioner provisioner, NatsScheduler scheduler, Runnable onLoss) {
         this.provisioner = provisioner;
         this.scheduler = scheduler;
         this.onLoss = onLoss;
@@ -29,7 +29,7 @@ final class OrderWatch {
     }
 
     /** Called by one thread at a time; does not block. */
-    void tick() {
+    public void tick() {
         if (!isAsking && scheduler.nanoTime() - askedAt >= INTERVAL.toNanos()) {
             isAsking = true;
             scheduler.execute(this::ask);

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.JetStreamApiException;
@@ -20,10 +20,10 @@ final class DeadLetterProvisioner {
     private static final BrokerMetadata KEY = BrokerMetadata.DEAD_LETTER;
     private static final String NONE = "none";
 
-    private final ConsumerSettings consumer;
+    private final ListenerConsumer consumer;
     private final String subject;
 
-    DeadLetterProvisioner(ConsumerSettings consumer, String template) {
+    DeadLetterProvisioner(ListenerConsumer consumer, String template) {
         this.consumer = consumer;
         this.subject = template.replace("{stream}", consumer.stream())
                 .replace("{consumer}", String.valueOf(consumer.consumer()));
@@ -71,7 +71,7 @@ final class DeadLetterProvisioner {
         };
     }
 
-    /** At max deliver the server writes a cause of its own, where applications expect {@link DeliveriesExhaustedException}. */
+    /** At max deliver the server writes a cause of its own, where applications expect {@code DeliveriesExhaustedException}. */
     private static boolean keepsHeaders(ConsumerConfiguration configuration) {
         return configuration.getMaxDeliver() <= 0;
     }

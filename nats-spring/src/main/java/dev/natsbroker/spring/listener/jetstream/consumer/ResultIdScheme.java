@@ -1,0 +1,26 @@
+package dev.natsbroker.spring.listener.jetstream.consumer;
+
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Marks the consumers whose results have always had message ids by position, because no release up to 0.3.0 has read them. */
+public final class ResultIdScheme {
+    private static final String KEY = "spring.result_ids";
+    private static final String BY_POSITION = "position";
+
+    private ResultIdScheme() {}
+
+    /** Marks a consumer that is about to be created. */
+    static void markByPosition(ConsumerConfiguration.Builder consumer) {
+        Map<String, String> metadata = new TreeMap<>(consumer.build().getMetadata());
+        metadata.put(KEY, BY_POSITION);
+        consumer.metadata(metadata);
+    }
+
+    public static boolean isByPosition(ConsumerInfo consumer) {
+        return BY_POSITION.equals(
+                consumer.getConsumerConfiguration().getMetadata().get(KEY));
+    }
+}
