@@ -21,6 +21,7 @@ import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.MessageSignature;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.transaction.Inbox;
+import dev.natsbroker.spring.transaction.InboxOrigins;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
 import dev.natsbroker.spring.transaction.TransactionWatch;
 import java.lang.reflect.Method;
@@ -142,7 +143,8 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         JetStreamListenerDefaults jetStream = defaults.getJetStream();
         ConsumerSettings wanted = consumer(jetStream);
         ListenerSettings how = settings(defaults);
-        InboxHandlers once = inbox == null ? null : inboxHandlers(inbox, wanted, how);
+        InboxHandlers once =
+                inbox == null ? null : inboxHandlers(inbox, connection(defaults).getName(), wanted, how);
         BeanFactory beans = defaults.beanFactory();
         if (beans != null && (isBatch() || inbox != null)) {
             TransactionWatch.connect(beans);
@@ -257,12 +259,13 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         return batch || batchHandler != null;
     }
 
-    private InboxHandlers inboxHandlers(Inbox chosen, ConsumerSettings wanted, ListenerSettings how) {
+    private InboxHandlers inboxHandlers(
+            Inbox chosen, String connection, ConsumerSettings wanted, ListenerSettings how) {
         requireForInbox(handler == null && batchHandler == null, "a method instead of a handler");
         requireForInbox(
                 acknowledges(wanted, how),
                 "an acknowledgement after the commit: use mode PULL or PUSH, and ack mode AUTO, CONFIRMED or BATCH");
-        return new InboxHandlers(chosen, wanted);
+        return new InboxHandlers(chosen, wanted, new InboxOrigins(connection, how.jetStreamOptions()));
     }
 
     /** Whether the container acknowledges a message when its handler has returned. */

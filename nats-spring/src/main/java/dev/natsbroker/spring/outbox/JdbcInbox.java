@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -104,8 +105,12 @@ public final class JdbcInbox implements Inbox {
                 (row, number) -> row.getBytes(1),
                 -retention.toMillis()));
         if (!ids.isEmpty()) {
-            String delete = dialect.deleteByIds(tables.inbox(), Collections.nCopies(ids.size(), "?"));
-            tables.autoCommit(jdbc -> jdbc.update(delete, ids.toArray()));
+            // A row may have been renewed since it was selected.
+            String delete = dialect.deleteByIds(tables.inbox(), Collections.nCopies(ids.size(), "?"))
+                    + " AND created_at < " + dialect.nowPlusMillis();
+            Object[] values = Stream.concat(ids.stream(), Stream.of(-retention.toMillis()))
+                    .toArray();
+            tables.autoCommit(jdbc -> jdbc.update(delete, values));
         }
         return ids.size() == PRUNE_BATCH;
     }
@@ -151,20 +156,16 @@ public final class JdbcInbox implements Inbox {
 
         @Override
         public boolean record(String consumer, String messageId) {
-            byte[] id = Columns.digest(consumer.length() + ":" + consumer + messageId);
-            Joined joined = database.inCurrentTransaction();
-            Tables own = joined.tables();
-            boolean isNew = own.insertIfAbsent(
-                    joined.jdbc(),
-                    "INSERT INTO " + own.inbox() + " (id, consumer, message_id, created_at) VALUES (?, ?, ?, "
-                            + own.dialect().now() + ")",
-                    id,
-                    Columns.label(consumer),
-                    Columns.label(messageId));
-            if (isNew && firstId == null) {
+            return record(consumer, messageId, List.of());
+        }
+
+        @Override
+        public boolean record(String consumer, String messageId, List<String> origin) {
+            byte[] id = new InboxRows(database.inCurrentTransaction(), consumer, messageId).insert(origin);
+            if (firstId == null) {
                 firstId = id;
             }
-            return isNew;
+            return id != null;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.transaction;
 
 import io.nats.client.Message;
+import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,17 @@ public interface Inbox {
          * @return false if the message has been recorded before
          */
         boolean record(String consumer, String messageId);
+
+        /**
+         * Records a message whose id an equally named stream of another account or domain may use too. Override this to tell those apart: the
+         * message has been recorded before only if a record with its consumer and id shares a fingerprint with it, or if either has none.
+         *
+         * @param origin a few short fingerprints of where the message comes from
+         * @since 0.6.0
+         */
+        default boolean record(String consumer, String messageId, List<String> origin) {
+            return record(consumer, messageId);
+        }
 
         /** Writes a result to the outbox, which publishes the messages of one key in order. */
         void publish(String key, Message result);

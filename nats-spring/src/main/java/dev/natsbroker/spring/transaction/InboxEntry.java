@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 public final class InboxEntry {
     private final Inbox inbox;
     private final String consumer;
-    private final List<String> messageIds;
+    private final List<MessageId> messageIds;
     private final BiConsumer<Inbox.Transaction, Object> results;
     private final Predicate<Throwable> namesFailedMessages;
     private final List<Integer> repeats = new ArrayList<>();
     private boolean isUnavailable;
     private Finisher finisher = returned -> returned;
+
+    /** @param origin see {@link InboxOrigins}; empty if the id is unique without it */
+    public record MessageId(String id, List<String> origin) {}
 
     /** Runs in the transaction when the method has returned, and prevents the commit if it throws. */
     @FunctionalInterface
@@ -40,7 +43,7 @@ public final class InboxEntry {
     public InboxEntry(
             Inbox inbox,
             String consumer,
-            List<String> messageIds,
+            List<MessageId> messageIds,
             BiConsumer<Inbox.Transaction, Object> results,
             Predicate<Throwable> namesFailedMessages) {
         this.inbox = inbox;
@@ -83,7 +86,8 @@ public final class InboxEntry {
     /** @throws Repeat if a message was recorded before */
     void record(Inbox.Transaction transaction) {
         for (int i = 0; i < messageIds.size(); i++) {
-            if (!transaction.record(consumer, messageIds.get(i))) {
+            MessageId message = messageIds.get(i);
+            if (!transaction.record(consumer, message.id, message.origin)) {
                 repeats.add(i);
             }
         }

@@ -4,10 +4,13 @@ import dev.natsbroker.spring.listener.ListenerMessageIds;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.transaction.Inbox;
 import dev.natsbroker.spring.transaction.InboxEntry;
+import dev.natsbroker.spring.transaction.InboxOrigins;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsMessage;
 import io.nats.client.support.NatsJetStreamConstants;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -23,14 +26,16 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class InboxHandlers {
     private final Inbox inbox;
+    private final InboxOrigins origins;
     private final String consumer;
     private final String partitionPrefix;
     private final @Nullable Integer orderByToken;
     private final boolean orderByKey;
 
     /** Creates the wrappers for a durable consumer. */
-    public InboxHandlers(Inbox inbox, ConsumerSettings settings) {
+    public InboxHandlers(Inbox inbox, ConsumerSettings settings, InboxOrigins origins) {
         this.inbox = inbox;
+        this.origins = origins;
         this.consumer = settings.stream() + "." + Objects.requireNonNull(settings.consumer(), "consumer");
         this.partitionPrefix = settings.stream() + "-";
         this.orderByToken = settings.orderByToken();
@@ -96,7 +101,7 @@ public final class InboxHandlers {
     }
 
     private InboxEntry entryOf(List<Message> messages, BiConsumer<Inbox.Transaction, Object> results) {
-        List<String> ids = messages.stream().map(this::identityOf).toList();
+        List<InboxEntry.MessageId> ids = messages.stream().map(this::identityOf).toList();
         return new InboxEntry(inbox, consumer, ids, results, BatchFailureException.class::isInstance);
     }
 
@@ -112,13 +117,23 @@ public final class InboxHandlers {
     }
 
     /** The prefixes keep a publisher from choosing the position of another message as its id. */
-    private String identityOf(Message message) {
+    private InboxEntry.MessageId identityOf(Message message) {
+        String position = ListenerMessageIds.position(message.metaData());
         String id = ListenerMessageIds.uniqueIdOf(message);
         if (id != null) {
-            return "id:" + id;
+            return new InboxEntry.MessageId("id:" + id, originOf(message, position));
         }
         String stream = message.metaData().getStream();
         String partition = stream.startsWith(partitionPrefix) ? stream + ":" : "";
-        return "at:" + partition + ListenerMessageIds.position(message.metaData());
+        return new InboxEntry.MessageId("at:" + partition + position, List.of());
+    }
+
+    private List<String> originOf(Message message, String position) {
+        try {
+            return origins.fingerprintsOf(message, position);
+        } catch (IOException | JetStreamApiException e) {
+            throw new RetryLaterException(
+                    "The inbox of '" + consumer + "' cannot look up its stream: " + e.getMessage(), e);
+        }
     }
 }
