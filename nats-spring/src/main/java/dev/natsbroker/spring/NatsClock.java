@@ -1,10 +1,15 @@
 package dev.natsbroker.spring;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time and the threads of a connection's listeners, relay, locks and provisioning. The time passes as the system's does, and jumps forward
@@ -90,6 +95,18 @@ public final class NatsClock {
         return false;
     }
 
+    /** Waits until a future has completed in any way, and returns whether it has. */
+    public boolean awaitDone(long deadline, Future<?> future) throws InterruptedException {
+        return awaitUntil(deadline, (left, unit) -> {
+            try {
+                future.get(left, unit);
+                return true;
+            } catch (TimeoutException | ExecutionException | CancellationException e) {
+                return future.isDone();
+            }
+        });
+    }
+
     public void sleep(Duration time) throws InterruptedException {
         awaitUntil(deadlineAfter(time), (left, unit) -> {
             unit.sleep(left);
@@ -97,27 +114,59 @@ public final class NatsClock {
         });
     }
 
-    /** Runs a task, which may block, on a thread of the scheduler. That has the given name meanwhile, for logs and thread dumps. */
+    /** Runs a task, which may block, on a thread of the scheduler. That has the given name and the caller's class loader meanwhile. */
     public void execute(String threadName, Runnable task) {
-        scheduler.execute(() -> {
-            Thread thread = Thread.currentThread();
-            String former = thread.getName();
-            thread.setName(threadName);
-            try {
-                task.run();
-            } finally {
-                thread.setName(former);
-            }
-        });
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        submit(() -> runAs(threadName, classes, task));
+    }
+
+    private static void runAs(String threadName, @Nullable ClassLoader classes, Runnable task) {
+        Thread thread = Thread.currentThread();
+        String formerName = thread.getName();
+        ClassLoader formerClasses = thread.getContextClassLoader();
+        thread.setName(threadName);
+        thread.setContextClassLoader(classes);
+        try {
+            task.run();
+        } finally {
+            thread.setName(formerName);
+            thread.setContextClassLoader(formerClasses);
+        }
+    }
+
+    /** An application's executors are shut down before its listeners stop. */
+    private void submit(Runnable task) {
+        try {
+            scheduler.execute(task);
+        } catch (RejectedExecutionException e) {
+            NatsScheduler.system().execute(task);
+        }
     }
 
     /** Runs a task on a thread of the scheduler after a delay, unless the result is cancelled before that. */
     public Future<?> schedule(Runnable task, Duration delay) {
-        CompletableFuture<Boolean> due = new CompletableFuture<>();
-        var unused = due.thenRun(() -> scheduler.execute(task));
+        Timer due = new Timer();
+        var unused = due.thenAccept(isDue -> {
+            if (isDue) {
+                submit(task);
+            }
+        });
         if (canJump) {
             scheduler.schedule(() -> due.complete(true), delay);
         }
         return due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Cancelling creates no exception, because a listener with a timeout cancels one of these for each message. */
+    private static final class Timer extends CompletableFuture<Boolean> {
+        @Override
+        public boolean cancel(boolean mayInterrupt) {
+            return complete(false);
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return !getNow(true);
+        }
     }
 }

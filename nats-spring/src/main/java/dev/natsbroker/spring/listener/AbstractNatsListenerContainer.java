@@ -64,7 +64,8 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         this.connectionFactory = connectionFactory;
         this.autoStartup = autoStartup;
         this.shutdownTimeout = shutdownTimeout;
-        this.ownRequests = new OwnRequests(id);
+        this.ownRequests =
+                new OwnRequests(id, task -> connectionFactory.getClock().execute("nats-own-" + id, task));
     }
 
     /** Sets the publisher for this container's {@link NatsListenerEvent}s; without one, no events are published. */
@@ -176,9 +177,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
     }
 
     private void inBackground(Runnable start) {
-        Thread starter = new Thread(start, "nats-start-" + id);
-        starter.setDaemon(true);
-        starter.start();
+        connectionFactory.getClock().execute("nats-start-" + id, start);
     }
 
     /** Starts under the lock and publishes the outcome; {@code start} returns whether the container was started. */
@@ -340,16 +339,13 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
             return;
         }
         // A dedicated thread, so that all containers of an application shut down in parallel.
-        Thread stopper = new Thread(
-                () -> {
-                    try {
-                        stop();
-                    } finally {
-                        callback.run();
-                    }
-                },
-                "nats-stop-" + id);
-        stopper.start();
+        connectionFactory.getClock().execute("nats-stop-" + id, () -> {
+            try {
+                stop();
+            } finally {
+                callback.run();
+            }
+        });
     }
 
     @Override

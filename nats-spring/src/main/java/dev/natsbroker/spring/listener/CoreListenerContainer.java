@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -24,6 +25,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     private final CoreMessageProcessor processor;
     private final HandlerSlots slots;
     private final ListenerInvoker invoker;
+    private final NatsClock clock;
     private volatile @Nullable CoreSubscription subscription;
     private final AtomicLong droppedBefore = new AtomicLong();
 
@@ -37,7 +39,8 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
             ListenerObservation observation) {
         super(id, connectionFactory, options.autoStartup(), options.shutdownTimeout());
         this.options = options;
-        this.slots = new HandlerSlots(id, options.concurrency(), options.executor());
+        this.clock = connectionFactory.getClock();
+        this.slots = new HandlerSlots(id, options.concurrency(), options.executor(), clock);
         // The receiving thread and the container's own threads are interrupted on shutdown; an executor's threads are
         // not.
         this.invoker = new ListenerInvoker(id, handler, options.timeout(), options.executor() != null);
@@ -63,7 +66,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     }
 
     private void subscribe(Connection connection) {
-        CoreSubscription opened = new CoreSubscription(getId(), connection, options);
+        CoreSubscription opened = new CoreSubscription(getId(), connection, options, clock);
         subscription = opened;
         opened.open((message, pattern) -> {
             opened.checkDropped();
@@ -76,10 +79,10 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
 
     @Override
     protected void doStop(Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
+        long deadline = clock.deadlineAfter(limit);
         CoreSubscription current = subscription;
         boolean drained = current == null || current.drain(limit);
-        boolean idle = slots.awaitIdle(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+        boolean idle = slots.awaitIdle(clock.timeUntil(deadline));
         if (!drained || !idle) {
             log.warn(
                     "Listener '{}' still handles {} messages {} ms after it was stopped; they are interrupted",

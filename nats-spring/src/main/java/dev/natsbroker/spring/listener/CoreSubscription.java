@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.SubscriptionPermission;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Connection;
@@ -9,9 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +22,20 @@ import org.slf4j.LoggerFactory;
  */
 final class CoreSubscription {
     private static final Logger log = LoggerFactory.getLogger(CoreSubscription.class);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final Duration POLL = Duration.ofMillis(1);
 
     private final String listenerId;
     private final Connection connection;
     private final CoreListenerOptions options;
+    private final NatsClock clock;
     private final Dispatcher dispatcher;
     private final List<SubscriptionPermission> permissions;
     private @Nullable CompletableFuture<Boolean> draining;
     /** Written by the receiving thread only. */
     private long droppedReported;
 
-    CoreSubscription(String listenerId, Connection connection, CoreListenerOptions options) {
+    CoreSubscription(String listenerId, Connection connection, CoreListenerOptions options, NatsClock clock) {
+        this.clock = clock;
         this.listenerId = listenerId;
         this.connection = connection;
         this.options = options;
@@ -104,9 +104,7 @@ final class CoreSubscription {
         } else {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             draining = done;
-            Thread drainer = new Thread(() -> drainLater(done), "nats-drain-" + listenerId);
-            drainer.setDaemon(true);
-            drainer.start();
+            clock.execute("nats-drain-" + listenerId, () -> drainLater(done));
         }
     }
 
@@ -151,24 +149,29 @@ final class CoreSubscription {
         beginDrain();
         CompletableFuture<Boolean> drained = draining;
         try {
-            return drained == null || drained.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return drained == null || (clock.awaitDone(clock.deadlineAfter(limit), drained) && drained.get());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
             return false;
         }
     }
 
     private boolean awaitNothingPending(Duration limit, BooleanSupplier goOn) {
-        long deadline = System.nanoTime() + limit.toNanos();
-        while (dispatcher.getPendingMessageCount() > 0 && goOn.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
-                return false;
+        long deadline = clock.deadlineAfter(limit);
+        try {
+            while (dispatcher.getPendingMessageCount() > 0 && goOn.getAsBoolean()) {
+                if (clock.hasPassed(deadline)) {
+                    return false;
+                }
+                clock.sleep(POLL);
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
-        return true;
     }
 
     /** Stops the receiving thread, interrupting it if it is still running a handler. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.NatsClock;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,14 @@ public final class CurrentHandler {
         } else {
             OWNER.set(before);
         }
+    }
+
+    /** The clock of the container whose handler the current thread runs; the system's outside of a container. */
+    public static NatsClock clock() {
+        NatsListenerContainer container = OWNER.get();
+        return container == null
+                ? NatsClock.system()
+                : container.getConnectionFactory().getClock();
     }
 
     /** Whether the current thread runs a handler of {@code container}. */

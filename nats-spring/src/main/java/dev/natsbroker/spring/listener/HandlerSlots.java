@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -7,7 +8,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,27 +26,30 @@ final class HandlerSlots {
     private final String id;
     private final int concurrency;
     private final @Nullable Executor configured;
+    private final NatsClock clock;
     private volatile Run current;
     private @Nullable ExecutorService own;
 
     /** The state between one start and stop, so that a message still waiting for a slot is not carried over to the next start. */
     private static final class Run {
-        final RunningCalls calls = new RunningCalls();
+        final RunningCalls calls;
         final Semaphore free;
         final @Nullable Executor executor;
         volatile boolean closed;
 
-        Run(int concurrency, @Nullable Executor executor) {
+        Run(int concurrency, @Nullable Executor executor, NatsClock clock) {
+            this.calls = new RunningCalls(clock);
             this.free = new Semaphore(concurrency);
             this.executor = executor;
         }
     }
 
-    HandlerSlots(String id, int concurrency, @Nullable Executor configured) {
+    HandlerSlots(String id, int concurrency, @Nullable Executor configured, NatsClock clock) {
+        this.clock = clock;
         this.id = id;
         this.concurrency = concurrency;
         this.configured = configured;
-        this.current = new Run(concurrency, configured);
+        this.current = new Run(concurrency, configured, clock);
     }
 
     /** Starts a run with all slots free, regardless of earlier runs. Called under the container's lock. */
@@ -56,7 +59,7 @@ final class HandlerSlots {
             threads.setDaemon(true);
             own = Executors.newFixedThreadPool(concurrency, threads);
         }
-        current = new Run(concurrency, own == null ? configured : own);
+        current = new Run(concurrency, own == null ? configured : own, clock);
     }
 
     /**
@@ -139,7 +142,8 @@ final class HandlerSlots {
     boolean awaitIdle(Duration limit) {
         Semaphore slots = current.free;
         try {
-            boolean idle = slots.tryAcquire(concurrency, limit.toNanos(), TimeUnit.NANOSECONDS);
+            boolean idle = clock.awaitUntil(
+                    clock.deadlineAfter(limit), (time, unit) -> slots.tryAcquire(concurrency, time, unit));
             if (idle) {
                 slots.release(concurrency);
             }

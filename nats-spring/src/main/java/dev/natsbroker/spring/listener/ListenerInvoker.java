@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import java.time.Duration;
@@ -7,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +57,11 @@ public final class ListenerInvoker {
                 Thread.interrupted();
             }
         }
-        long started = System.nanoTime();
-        Object result = noted(AsyncResults.adapt(invokeTracked(message)));
+        NatsClock clock = CurrentHandler.clock();
+        long started = clock.nanoTime();
+        Object result = noted(AsyncResults.adapt(invokeTracked(message, clock)));
         return timeout != null && result instanceof CompletionStage<?> stage
-                ? withTimeout(stage, timeout, started)
+                ? withTimeout(stage, timeout, started, clock)
                 : result;
     }
 
@@ -71,10 +73,10 @@ public final class ListenerInvoker {
         return result;
     }
 
-    private @Nullable Object invokeTracked(ListenerMessage message) throws Exception {
+    private @Nullable Object invokeTracked(ListenerMessage message, NatsClock clock) throws Exception {
         HandlerRun run = new HandlerRun();
         runs.add(run);
-        CompletableFuture<Void> timer = timerOf(run);
+        Future<?> timer = timeout == null ? null : clock.schedule(run::timeOut, timeout);
         Object result = null;
         Throwable failure = null;
         try {
@@ -84,7 +86,9 @@ public final class ListenerInvoker {
         }
         runs.remove(run);
         boolean tooLate = run.endedTooLate();
-        timer.complete(null);
+        if (timer != null) {
+            timer.cancel(false);
+        }
         Thread.interrupted();
         if (tooLate && timeout != null && !SchemaWait.isIncoming(failure)) {
             ListenerTimeoutException late = new ListenerTimeoutException(listenerId, timeout);
@@ -109,30 +113,20 @@ public final class ListenerInvoker {
         }
     }
 
-    // Uses a future's own timeout: completing the future dequeues the timer, so long timeouts retain no memory.
-    private CompletableFuture<Void> timerOf(HandlerRun run) {
-        CompletableFuture<Void> timer = new CompletableFuture<>();
-        if (timeout != null) {
-            timer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ignored, failure) -> {
-                if (failure instanceof TimeoutException) {
-                    run.timeOut();
-                }
-            });
-        }
-        return timer;
-    }
-
-    private CompletionStage<?> withTimeout(CompletionStage<?> stage, Duration limit, long started) {
-        long left = Math.max(1, limit.toNanos() - (System.nanoTime() - started));
+    private CompletionStage<?> withTimeout(CompletionStage<?> stage, Duration limit, long started, NatsClock clock) {
         CompletableFuture<@Nullable Object> guarded = new CompletableFuture<>();
+        Future<?> timer = clock.schedule(
+                () -> guarded.completeExceptionally(new TimeoutException()),
+                clock.timeUntil(started + limit.toNanos()));
         stage.whenComplete((value, failure) -> {
+            timer.cancel(false);
             if (failure == null) {
                 guarded.complete(value);
             } else {
                 guarded.completeExceptionally(failure);
             }
         });
-        return guarded.orTimeout(left, TimeUnit.NANOSECONDS).exceptionallyCompose(failure -> {
+        return guarded.exceptionallyCompose(failure -> {
             if (!(failure instanceof TimeoutException) || AsyncResults.isDone(stage)) {
                 return CompletableFuture.failedFuture(failure);
             }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,9 +10,11 @@ final class OwnRequests {
     private static final Logger log = LoggerFactory.getLogger(OwnRequests.class);
 
     private final String id;
+    private final Executor threads;
     private volatile CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    OwnRequests(String id) {
+    OwnRequests(String id, Executor threads) {
+        this.threads = threads;
         this.id = id;
     }
 
@@ -20,11 +23,7 @@ final class OwnRequests {
     }
 
     void add(Runnable action) {
-        last = last.thenRunAsync(() -> run(action), this::onThread);
-    }
-
-    private void onThread(Runnable task) {
-        new Thread(task, "nats-own-" + id).start();
+        last = last.thenRunAsync(() -> run(action), threads);
     }
 
     private void run(Runnable action) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,10 +8,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The calls of a handler that have not ended. Thread-safe. */
 final class RunningCalls {
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+    private final NatsClock clock;
+
+    RunningCalls(NatsClock clock) {
+        this.clock = clock;
+    }
 
     /** One call. */
     final class Call {
-        private final long beganNanos = System.nanoTime();
+        private final long beganNanos = clock.nanoTime();
 
         void end() {
             calls.remove(this);
@@ -25,7 +31,7 @@ final class RunningCalls {
 
     /** How long the oldest call has been running; zero if there is none. */
     Duration longest() {
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         return Duration.ofNanos(
                 calls.stream().mapToLong(call -> now - call.beganNanos).max().orElse(0));
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import io.nats.client.Message;
@@ -29,7 +30,7 @@ public interface Ack {
                 new Delivery.DeliverySettings(true, confirmTimeout, () -> false),
                 new Counters(new ListenerCounters()),
                 null,
-                System.nanoTime());
+                NatsClock.system().nanoTime());
     }
 
     /**

@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.AsyncResults;
+import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
@@ -71,10 +73,11 @@ final class AwaitedMethod {
      */
     private @Nullable Object invokeInTime(ListenerMessage message, @Nullable InboxEntry entry) throws Exception {
         if (entry != null) {
-            long started = System.nanoTime();
+            NatsClock clock = CurrentHandler.clock();
+            long started = clock.nanoTime();
             entry.setFinisher(returned -> {
                 Object result = awaitIfStage(AsyncResults.adapt(awaitIfPlain(returned)));
-                if (timeout != null && System.nanoTime() - started >= timeout.toNanos()) {
+                if (timeout != null && clock.nanoTime() - started >= timeout.toNanos()) {
                     throw new ListenerTimeoutException(listenerId, timeout);
                 }
                 return result;

@@ -24,14 +24,14 @@ final class Capacity {
     /**
      * Creates the capacity of a container.
      *
-     * @param batches whether its handler takes batches
+     * @param batchSize 0 unless its handler takes batches
      * @param held how many messages it holds
      */
-    Capacity(ListenerSettings settings, boolean batches, AtomicInteger held) {
+    Capacity(int prefetch, int concurrency, int batchSize, AtomicInteger held) {
         this.held = held;
-        this.prefetch = settings.prefetch();
-        this.least = (long) settings.concurrency() * (batches ? settings.batchSize() : 2);
-        this.batchSize = batches ? settings.batchSize() : 0;
+        this.prefetch = prefetch;
+        this.least = (long) concurrency * (batchSize > 0 ? batchSize : 2);
+        this.batchSize = batchSize;
         this.limit = prefetch;
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -215,12 +215,15 @@ final class ConsumerFeed implements Recovery.Target {
     private MessageSource newSource(@Nullable ConsumerInfo info) {
         Incoming sink = new Incoming();
         PullShares shares = partition == null ? null : partition.shares();
+        NatsClock clock = shared.parts().clock();
+        PullContext pulls = new PullContext(
+                connection, settings.jetStreamOptions(), clock, settings.pullExpires(), shared.capacity(), shares);
         if (info == null) {
-            return new OrderedSource(connection, consumer, settings, position, shared.capacity(), shares, sink);
+            return new OrderedSource(pulls, consumer.stream(), consumer.selection(), position, sink);
         }
         return consumer.mode() == DeliveryMode.PUSH
-                ? new PushSource(connection, info, settings.pullExpires().dividedBy(3), sink)
-                : new PullSource(connection, info, settings, shared.capacity(), shares, sink);
+                ? new PushSource(connection, info, settings.pullExpires().dividedBy(3), clock, sink)
+                : new PullSource(pulls, info, sink);
     }
 
     /** Records that it could not be opened, and goes on trying in the background. */
@@ -315,7 +318,8 @@ final class ConsumerFeed implements Recovery.Target {
 
     @Override
     public boolean awaitStopped(Duration limit) throws InterruptedException {
-        return ended.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+        NatsClock clock = shared.parts().clock();
+        return clock.awaitUntil(clock.deadlineAfter(limit), ended::await);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.jetstream.consumer.KeyOrder;
 import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.api.AckPolicy;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.ReplayPolicy;
 import java.time.Duration;
@@ -262,6 +263,18 @@ public record ConsumerSettings(
     /** Returns a human-readable description of the consumer. */
     String describe() {
         return (consumer == null ? "ordered consumer" : "consumer '" + consumer + "'") + " of stream '" + stream + "'";
+    }
+
+    /** Which messages an ordered consumer delivers. */
+    ConsumerConfiguration selection() {
+        return ConsumerConfiguration.builder()
+                .filterSubjects(filterSubjects.isEmpty() ? List.of(">") : filterSubjects)
+                .headersOnly(headersOnly)
+                .replayPolicy(replayPolicy)
+                .deliverPolicy(deliverPolicy)
+                .startSequence(startSequence)
+                .startTime(startTime)
+                .build();
     }
 
     /** Builder for consumer settings; unset values use the server's defaults. Not thread-safe. */

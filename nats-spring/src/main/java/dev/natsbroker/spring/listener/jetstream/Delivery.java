@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.PackedMessage;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.transaction.TransactionOutcomes;
@@ -75,9 +76,10 @@ final class Delivery implements Ack {
             boolean acknowledged,
             Duration confirmTimeout,
             BooleanSupplier deadLettersTerminated,
+            NatsClock clock,
             @Nullable Intake intake) {
         DeliverySettings(boolean acknowledged, Duration confirmTimeout, BooleanSupplier deadLettersTerminated) {
-            this(acknowledged, confirmTimeout, deadLettersTerminated, null);
+            this(acknowledged, confirmTimeout, deadLettersTerminated, NatsClock.system(), null);
         }
     }
 
@@ -330,7 +332,7 @@ final class Delivery implements Ack {
     public void nak(Duration delay) {
         settle(counters.nacked, () -> {
             message.nakWithDelay(delay);
-            ackWaitBeginsNanos = System.nanoTime() + delay.toNanos();
+            ackWaitBeginsNanos = settings.clock().nanoTime() + delay.toNanos();
         });
     }
 
@@ -369,7 +371,7 @@ final class Delivery implements Ack {
 
     @Override
     public void inProgress() {
-        signalProgress(System.nanoTime());
+        signalProgress(settings.clock().nanoTime());
     }
 
     /** Signals progress if the last signal is older than {@code intervalNanos}; skipped while the delivery is being settled. */

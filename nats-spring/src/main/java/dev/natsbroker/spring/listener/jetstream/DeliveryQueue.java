@@ -1,9 +1,11 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -17,7 +19,12 @@ final class DeliveryQueue {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition notEmpty = lock.newCondition();
     private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
+    private final NatsClock clock;
     private boolean ended;
+
+    DeliveryQueue(NatsClock clock) {
+        this.clock = clock;
+    }
 
     void addAll(Collection<Delivery> more) {
         lock.lock();
@@ -71,14 +78,19 @@ final class DeliveryQueue {
     List<Delivery> take(int max, long deadlineNanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            long left = deadlineNanos - System.nanoTime();
-            while (deliveries.isEmpty() && !ended && left > 0) {
-                left = notEmpty.awaitNanos(left);
-            }
+            clock.awaitUntil(deadlineNanos, this::awaitDelivery);
             return remove(max);
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean awaitDelivery(long time, TimeUnit unit) throws InterruptedException {
+        long left = unit.toNanos(time);
+        while (deliveries.isEmpty() && !ended && left > 0) {
+            left = notEmpty.awaitNanos(left);
+        }
+        return !deliveries.isEmpty() || ended;
     }
 
     List<Delivery> removeAll() {

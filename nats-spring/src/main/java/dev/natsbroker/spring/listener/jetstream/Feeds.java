@@ -56,7 +56,12 @@ final class Feeds implements ConsumerFeed.Run {
             Worker.Handlers handlers,
             Handling handling,
             Runnable onOpened) {
-        Capacity capacity = new Capacity(parts.settings(), handlers.batch() != null, parts.counters().inFlight);
+        ListenerSettings settings = parts.settings();
+        Capacity capacity = new Capacity(
+                settings.prefetch(),
+                settings.concurrency(),
+                handlers.batch() == null ? 0 : settings.batchSize(),
+                parts.counters().inFlight);
         this.parts = parts;
         this.shared = new ConsumerFeed.Shared(parts, connection, handlers, handling, capacity, this);
         this.finder = new StreamFinder(

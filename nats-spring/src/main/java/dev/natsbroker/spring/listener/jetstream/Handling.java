@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.jetstream.Intake.State;
 import io.nats.client.Message;
 import java.time.Duration;
@@ -33,7 +34,8 @@ final class Handling implements Worker.WorkerListener {
     private final Counters counters;
     private final Executor executor;
     private final Runnable onReleased;
-    private final DeliveryQueue queue = new DeliveryQueue();
+    private final DeliveryQueue queue;
+    private final NatsClock clock;
 
     private final List<Worker> workers = new ArrayList<>();
     private final List<WorkerWatch> watches;
@@ -56,6 +58,8 @@ final class Handling implements Worker.WorkerListener {
         this.acknowledged = acknowledged;
         this.counters = parts.counters();
         this.executor = parts.executor();
+        this.clock = parts.clock();
+        this.queue = new DeliveryQueue(clock);
         this.onReleased = onReleased;
         this.room = acknowledged ? null : new Room(settings.prefetch());
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
@@ -255,7 +259,7 @@ final class Handling implements Worker.WorkerListener {
         queue.end();
         List<Delivery> left = new ArrayList<>();
         try {
-            if (!ended.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!clock.awaitUntil(clock.deadlineAfter(limit), ended::await)) {
                 log.warn(
                         "Handlers of listener '{}' did not finish within {} and are interrupted", settings.id(), limit);
                 leaveNothing(left);
@@ -280,6 +284,7 @@ final class Handling implements Worker.WorkerListener {
     private void interrupt() throws InterruptedException {
         stopping = true;
         workers.forEach(Worker::interrupt);
+        // In real time, which is what a thread needs to wake up.
         if (!ended.await(AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS)) {
             log.error(
                     "Handlers of listener '{}' ignored the interrupt; their messages are redelivered after the ack wait",

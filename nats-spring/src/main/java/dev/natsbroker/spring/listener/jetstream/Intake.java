@@ -59,7 +59,7 @@ final class Intake {
         this.position = parts.consumer().mode() == DeliveryMode.ORDERED ? position : null;
         this.check = check;
         this.deliverySettings = new Delivery.DeliverySettings(
-                acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated, this);
+                acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated, parts.clock(), this);
     }
 
     Failures failures() {
@@ -102,12 +102,12 @@ final class Intake {
                     settings.id());
             used = new AckFloor();
         }
-        used.begin(longestAckWait, System.nanoTime());
+        used.begin(longestAckWait, deliverySettings.clock().nanoTime());
         floor = used;
     }
 
     List<Delivery> deliveriesOf(List<Message> messages) {
-        long now = System.nanoTime();
+        long now = deliverySettings.clock().nanoTime();
         AckFloor used = floor;
         List<Delivery> deliveries = new ArrayList<>(messages.size());
         for (Message message : messages) {

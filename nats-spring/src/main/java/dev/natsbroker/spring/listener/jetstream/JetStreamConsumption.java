@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
@@ -37,6 +38,7 @@ final class JetStreamConsumption {
     private final ListenerSettings settings;
     private final Connection connection;
     private final ScheduledExecutorService scheduler;
+    private final NatsClock clock;
     private final Counters counters;
     private final boolean acknowledged;
     private final boolean batches;
@@ -55,6 +57,7 @@ final class JetStreamConsumption {
     JetStreamConsumption(Parts parts, Connection connection, Worker.Handlers handlers) {
         this.settings = parts.settings();
         this.scheduler = parts.scheduler();
+        this.clock = parts.clock();
         this.counters = parts.counters();
         this.connection = connection;
         this.batches = handlers.batch() != null;
@@ -79,6 +82,7 @@ final class JetStreamConsumption {
             Executor executor,
             ListenerObserver observer,
             ScheduledExecutorService scheduler,
+            NatsClock clock,
             Counters counters,
             Function<String, StreamPosition> positions,
             FailedMessages failedMessages,
@@ -164,10 +168,10 @@ final class JetStreamConsumption {
     }
 
     private void awaitHandlers(Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
+        long deadline = clock.deadlineAfter(limit);
         try {
             boolean isStopped = false;
-            while (!isStopped && counters.inFlight.get() > 0 && deadline - System.nanoTime() > 0) {
+            while (!isStopped && counters.inFlight.get() > 0 && !clock.hasPassed(deadline)) {
                 isStopped = stopped.await(HANDLERS_POLL.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
@@ -218,7 +222,7 @@ final class JetStreamConsumption {
 
     private void tick() {
         try {
-            long now = System.nanoTime();
+            long now = clock.nanoTime();
             handling.watchWorkers(now);
             if (settings.progress() || handling.isHeldUpBySchema()) {
                 handling.signalProgress(now, ackWait.dividedBy(3));

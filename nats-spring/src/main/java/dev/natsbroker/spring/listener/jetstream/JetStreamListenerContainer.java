@@ -186,6 +186,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                         executor,
                         observer(),
                         scheduler,
+                        getConnectionFactory().getClock(),
                         numbers,
                         this::positionIn,
                         failedMessages,
@@ -386,7 +387,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                 return queries.consumer(name);
             }
             return isPaused() || !isRunning()
-                    ? queries.consumerAt(positionIn(stream), consumer)
+                    ? queries.consumerAt(positionIn(stream), consumer.selection())
                     : CompletableFuture.failedFuture(new NatsException("The listener is setting up its consumer"));
         }
 

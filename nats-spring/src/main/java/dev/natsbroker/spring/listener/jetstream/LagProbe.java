@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
 import io.nats.client.api.AckPolicy;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -57,20 +57,22 @@ final class LagProbe {
     }
 
     private static final class Measurement {
-        final long beganNanos = System.nanoTime();
+        final NatsClock clock;
+        final long beganNanos;
         final boolean hasAge;
         final CompletableFuture<Map<String, Long>> missed = new CompletableFuture<>();
         final CompletableFuture<Long> messages = new CompletableFuture<>();
         final CompletableFuture<Duration> age = new CompletableFuture<>();
         volatile boolean unanswered;
 
-        Measurement(boolean hasAge) {
+        Measurement(NatsClock clock, boolean hasAge) {
+            this.clock = clock;
+            this.beganNanos = clock.nanoTime();
             this.hasAge = hasAge;
         }
 
         boolean isCurrent() {
-            return System.nanoTime() - beganNanos
-                    < (unanswered || !age.isDone() ? REUSE_UNANSWERED_NANOS : REUSE_NANOS);
+            return clock.nanoTime() - beganNanos < (unanswered || !age.isDone() ? REUSE_UNANSWERED_NANOS : REUSE_NANOS);
         }
     }
 
@@ -101,11 +103,11 @@ final class LagProbe {
         if (before != null && before.isCurrent() && (before.hasAge || !withAge)) {
             return false;
         }
-        Measurement next = new Measurement(withAge);
+        Measurement next = new Measurement(connections.getClock(), withAge);
         if (!last.compareAndSet(before, next)) {
             return false;
         }
-        LagQueries queries = new LagQueries(connection, prefix, stream, next.beganNanos + LIMIT_NANOS);
+        LagQueries queries = new LagQueries(connection, prefix, stream, next.clock, next.beganNanos + LIMIT_NANOS);
         listener.consumer(queries)
                 .thenCompose(consumer -> {
                     next.messages.complete(count(consumer));
@@ -192,8 +194,8 @@ final class LagProbe {
 
     private static <T> @Nullable T await(Measurement measurement, CompletableFuture<T> value) {
         try {
-            return value.get(measurement.beganNanos + LIMIT_NANOS - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | ExecutionException | CancellationException e) {
+            return measurement.clock.awaitDone(measurement.beganNanos + LIMIT_NANOS, value) ? value.get() : null;
+        } catch (ExecutionException | CancellationException e) {
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

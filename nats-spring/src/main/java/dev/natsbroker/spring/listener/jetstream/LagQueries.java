@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix the prefix of the JetStream API
  */
-record LagQueries(Connection connection, String prefix, String stream, long deadlineNanos) {
+record LagQueries(Connection connection, String prefix, String stream, NatsClock clock, long deadlineNanos) {
     private static final Duration PROBE_INACTIVE_THRESHOLD = Duration.ofSeconds(5);
 
     CompletableFuture<ConsumerInfo> consumer(String name) {
@@ -37,11 +38,11 @@ record LagQueries(Connection connection, String prefix, String stream, long dead
     }
 
     /** Counts for an ordered listener that has no consumer, with one that is deleted at once: nothing else counts from a sequence by subject. */
-    CompletableFuture<ConsumerInfo> consumerAt(StreamPosition position, ConsumerSettings settings) {
+    CompletableFuture<ConsumerInfo> consumerAt(StreamPosition position, ConsumerConfiguration selection) {
         return ask("STREAM.INFO." + stream, new byte[0]).thenCompose(response -> {
             String name = NUID.nextGlobal();
             long from = position.nextIn(accepted(new StreamInfo(response)));
-            ConsumerConfiguration probe = OrderedSource.configuration(settings, name, from)
+            ConsumerConfiguration probe = OrderedSource.configuration(selection, name, from)
                     .inactiveThreshold(PROBE_INACTIVE_THRESHOLD)
                     .build();
             String filter = probe.getFilterSubject() == null ? "" : "." + probe.getFilterSubject();
@@ -88,7 +89,7 @@ record LagQueries(Connection connection, String prefix, String stream, long dead
     }
 
     private CompletableFuture<Message> ask(String subject, byte[] request) {
-        long left = deadlineNanos - System.nanoTime();
+        long left = deadlineNanos - clock.nanoTime();
         if (left <= 0) {
             return CompletableFuture.failedFuture(new TimeoutException("No time is left to ask " + subject));
         }

@@ -4,6 +4,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Creates schedulers for progress signals, each with one thread that exists only while a task is scheduled.
@@ -16,11 +17,9 @@ public final class ListenerScheduler {
 
     /** Creates a scheduler that need not be closed. */
     public static ScheduledExecutorService create() {
-        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "nats-listener-watch");
-            thread.setDaemon(true);
-            return thread;
-        });
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-listener-watch-");
+        threads.setDaemon(true);
+        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, threads);
         scheduler.setRemoveOnCancelPolicy(true);
         scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
         scheduler.allowCoreThreadTimeOut(true);

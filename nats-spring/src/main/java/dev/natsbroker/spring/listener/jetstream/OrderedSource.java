@@ -16,7 +16,6 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DeliverPolicy;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,11 +39,10 @@ final class OrderedSource implements MessageSource {
     private static final Duration INACTIVE_THRESHOLD = Duration.ofMinutes(5);
 
     private final Connection connection;
-    private final ConsumerSettings consumer;
-    private final ListenerSettings settings;
+    private final PullContext context;
+    private final String stream;
+    private final ConsumerConfiguration selection;
     private final StreamPosition position;
-    private final Capacity capacity;
-    private final @Nullable PullShares shares;
     private final Sink sink;
     private final String name = NUID.nextGlobal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -54,22 +52,16 @@ final class OrderedSource implements MessageSource {
     /**
      * Creates a source.
      *
+     * @param selection which messages to deliver: the subjects, where to begin, at what pace, and whether with payloads
      * @param position follows the last message that went to the sink, in this source or an earlier one
      */
     OrderedSource(
-            Connection connection,
-            ConsumerSettings consumer,
-            ListenerSettings settings,
-            StreamPosition position,
-            Capacity capacity,
-            @Nullable PullShares shares,
-            Sink sink) {
-        this.connection = connection;
-        this.consumer = consumer;
-        this.settings = settings;
+            PullContext context, String stream, ConsumerConfiguration selection, StreamPosition position, Sink sink) {
+        this.connection = context.connection();
+        this.context = context;
+        this.stream = stream;
+        this.selection = selection;
         this.position = position;
-        this.capacity = capacity;
-        this.shares = shares;
         this.sink = sink;
     }
 
@@ -81,55 +73,49 @@ final class OrderedSource implements MessageSource {
     @Override
     public void open() {
         ConsumerInfo created = create();
-        if (consumer.deliverPolicy() == DeliverPolicy.New) { // else the next source would miss what comes in between
+        if (selection.getDeliverPolicy()
+                == DeliverPolicy.New) { // else the next source would miss what comes in between
             position.beginAfter(created.getDelivered().getStreamSequence());
         }
-        PullSource opened = new PullSource(connection, created, settings, capacity, shares, new InOrder());
+        PullSource opened = new PullSource(context, created, new InOrder());
         pulls = opened;
         opened.open();
     }
 
     private ConsumerInfo create() {
+        String what = "Creating the ordered consumer of stream '" + stream + "'";
         try {
-            JetStreamManagement jetStream = connection.jetStreamManagement(settings.jetStreamOptions());
+            JetStreamManagement jetStream = connection.jetStreamManagement(context.options());
             long from = position.next();
             ConsumerInfo created = jetStream.createConsumer(
-                    consumer.stream(), configuration(consumer, name, from).build());
-            if (from > 1 && position.follow(jetStream.getStreamInfo(consumer.stream()))) {
+                    stream, configuration(selection, name, from).build());
+            if (from > 1 && position.follow(jetStream.getStreamInfo(stream))) {
                 deleteConsumer();
-                throw new NatsException(
-                        "Stream '" + consumer.stream() + "' was replaced while its consumer was created");
+                throw new NatsException("Stream '" + stream + "' was replaced while its consumer was created");
             }
             return created;
         } catch (JetStreamApiException e) {
-            throw JetStreamFailures.refused("Creating the " + consumer.describe(), e);
+            throw JetStreamFailures.refused(what, e);
         } catch (IOException e) {
-            throw JetStreamFailures.unanswered(
-                    "Creating the " + consumer.describe(),
-                    JetStreamApi.bind(connection, settings.jetStreamOptions()),
-                    e);
+            throw JetStreamFailures.unanswered(what, JetStreamApi.bind(connection, context.options()), e);
         }
     }
 
     /** The configuration of a consumer that starts at {@code from}, which may be {@link StreamPosition#NOT_BEGUN}. */
-    static ConsumerConfiguration.Builder configuration(ConsumerSettings consumer, String name, long from) {
-        ConsumerConfiguration.Builder configuration = ConsumerConfiguration.builder()
+    static ConsumerConfiguration.Builder configuration(ConsumerConfiguration selection, String name, long from) {
+        ConsumerConfiguration.Builder configuration = ConsumerConfiguration.builder(selection)
                 .name(name)
                 .ackPolicy(AckPolicy.None)
                 .memStorage(true)
                 .numReplicas(1)
                 .inactiveThreshold(INACTIVE_THRESHOLD)
-                .maxExpires(EXPIRES_MAX)
-                .filterSubjects(consumer.filterSubjects().isEmpty() ? List.of(">") : consumer.filterSubjects())
-                .headersOnly(consumer.headersOnly())
-                .replayPolicy(consumer.replayPolicy());
-        if (from != StreamPosition.NOT_BEGUN) {
-            return configuration.deliverPolicy(DeliverPolicy.ByStartSequence).startSequence(from);
-        }
-        return configuration
-                .deliverPolicy(consumer.deliverPolicy())
-                .startSequence(consumer.startSequence())
-                .startTime(consumer.startTime());
+                .maxExpires(EXPIRES_MAX);
+        return from == StreamPosition.NOT_BEGUN
+                ? configuration
+                : configuration
+                        .deliverPolicy(DeliverPolicy.ByStartSequence)
+                        .startSequence(from)
+                        .startTime(null);
     }
 
     @Override
@@ -144,8 +130,7 @@ final class OrderedSource implements MessageSource {
     /** Does not wait: the consumer's server may be gone, and the inactive threshold removes the consumer anyway. */
     private void deleteConsumer() {
         if (connection.getStatus() == Connection.Status.CONNECTED) {
-            String subject =
-                    settings.jetStreamOptions().getPrefix() + "CONSUMER.DELETE." + consumer.stream() + "." + name;
+            String subject = context.options().getPrefix() + "CONSUMER.DELETE." + stream + "." + name;
             try {
                 connection.publish(subject, connection.createInbox(), new byte[0]);
             } catch (IllegalStateException e) {

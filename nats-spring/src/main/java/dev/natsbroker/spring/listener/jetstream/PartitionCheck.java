@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.PackedMessage;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Message;
@@ -26,7 +27,8 @@ final class PartitionCheck {
     private final boolean isOrderedByKey;
     private final boolean hasDeadLetters;
     private final Counters counters;
-    private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+    private final AtomicLong loggedNanos;
+    private final NatsClock clock;
     private volatile boolean keepsOrder;
     private volatile @Nullable Holdup holdup;
 
@@ -34,6 +36,8 @@ final class PartitionCheck {
     private record Holdup(String text, long nanos) {}
 
     PartitionCheck(JetStreamConsumption.Parts parts, Partitioning stream, int number) {
+        this.clock = parts.clock();
+        this.loggedNanos = new AtomicLong(clock.nanoTime() - LOG_INTERVAL_NANOS);
         ConsumerSettings consumer = parts.consumer();
         this.listener = parts.settings().id();
         this.stream = stream;
@@ -64,7 +68,7 @@ final class PartitionCheck {
                         + partition + "', but its key belongs to '" + stream.streamOf(stream.partitionOf(key))
                         + "'; correct the publisher or the server's mapping, because the stream has " + stream;
         long before = loggedNanos.get();
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         if (now - before >= LOG_INTERVAL_NANOS && loggedNanos.compareAndSet(before, now)) {
             log.error(
                     "Listener '{}' {} a message in the wrong partition ({} there so far). {}",
@@ -84,7 +88,7 @@ final class PartitionCheck {
     String problem() {
         Holdup last = holdup;
         return last != null
-                        && System.nanoTime() - last.nanos
+                        && clock.nanoTime() - last.nanos
                                 < Failures.KEPT_DELAY.multipliedBy(2).toNanos()
                 ? last.text
                         + ". It holds up later messages until it is deleted, or the listener gets a dead letter subject"

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.PackReader;
 import dev.natsbroker.spring.client.PullRequests;
 import dev.natsbroker.spring.client.PullStatus;
@@ -46,6 +47,7 @@ final class PullSource implements MessageSource {
 
     private final Inbound inbound;
     private final Connection connection;
+    private final NatsClock clock;
     private final ConnectionBudget budget;
     private final PackReader packs;
     private final Capacity capacity;
@@ -64,13 +66,13 @@ final class PullSource implements MessageSource {
     private boolean open;
     private long batchMax;
     private long bytesMax;
-    private long notBeforeNanos = System.nanoTime();
+    private long notBeforeNanos;
     private @Nullable CompletableFuture<@Nullable Void> turn;
 
     /** Whether the last request could not fill the free capacity, so that the next one is due however little is free. */
     private volatile boolean cutShort;
 
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long heardNanos;
 
     /** When the first probe was sent since the server was last heard; null if there is none. */
     private volatile @Nullable Long probedNanos;
@@ -79,29 +81,24 @@ final class PullSource implements MessageSource {
 
     private record Rejection(String reason, long nanos) {}
 
-    PullSource(
-            Connection connection,
-            ConsumerInfo consumer,
-            ListenerSettings settings,
-            Capacity capacity,
-            @Nullable PullShares shares,
-            Sink sink) {
-        this.connection = connection;
+    PullSource(PullContext context, ConsumerInfo consumer, Sink sink) {
+        this.connection = context.connection();
+        this.clock = context.clock();
+        this.notBeforeNanos = clock.nanoTime();
+        this.heardNanos = notBeforeNanos;
         this.budget = ConnectionBudget.of(connection);
         this.packs = new PackReader(connection);
-        this.capacity = capacity;
-        this.shares = shares;
+        this.capacity = context.capacity();
+        this.shares = context.shares();
         this.share = shares == null ? null : shares.newShare(this::pullNow);
         this.sink = sink;
-        this.requests =
-                new PullRequests(connection, settings.jetStreamOptions(), consumer.getStreamName(), consumer.getName());
+        this.requests = new PullRequests(connection, context.options(), consumer.getStreamName(), consumer.getName());
         this.inbox = connection.createInbox() + ".";
         ConsumerConfiguration limits = consumer.getConsumerConfiguration();
         this.batchMax = limits.getMaxBatch() > 0 ? limits.getMaxBatch() : Long.MAX_VALUE;
         this.bytesMax = limits.getMaxBytes() > 0 ? limits.getMaxBytes() : Long.MAX_VALUE;
         Duration longest = limits.getMaxExpires();
-        this.expires =
-                longest == null || longest.isZero() ? settings.pullExpires() : shorter(longest, settings.pullExpires());
+        this.expires = longest == null || longest.isZero() ? context.expires() : shorter(longest, context.expires());
         this.heartbeat = expires.dividedBy(HEARTBEATS_PER_PULL);
         this.inbound = new Inbound(connection, this::onMessage);
     }
@@ -139,7 +136,7 @@ final class PullSource implements MessageSource {
     }
 
     private void onMessage(Message message) {
-        heardNanos = System.nanoTime();
+        heardNanos = clock.nanoTime();
         if (probedNanos != null) {
             probedNanos = null;
         }
@@ -220,7 +217,7 @@ final class PullSource implements MessageSource {
         } else if (status.bytesMax() >= 0) {
             locked(() -> bytesMax = status.bytesMax());
         } else {
-            rejection = new Rejection("the server answered " + status, System.nanoTime());
+            rejection = new Rejection("the server answered " + status, clock.nanoTime());
         }
         writeOff(SECOND / 2);
     }
@@ -244,7 +241,7 @@ final class PullSource implements MessageSource {
     }
 
     private void rejected(String reason) {
-        rejection = new Rejection(reason, System.nanoTime());
+        rejection = new Rejection(reason, clock.nanoTime());
         lost(reason);
     }
 
@@ -262,7 +259,7 @@ final class PullSource implements MessageSource {
     }
 
     private void pauseRequests(long nanos) {
-        locked(() -> notBeforeNanos = System.nanoTime() + nanos);
+        locked(() -> notBeforeNanos = clock.nanoTime() + nanos);
     }
 
     private void endRound() {
@@ -307,7 +304,7 @@ final class PullSource implements MessageSource {
     private void pullNow() {
         lock.lock();
         try {
-            boolean mayPull = open && System.nanoTime() - notBeforeNanos >= 0;
+            boolean mayPull = open && clock.nanoTime() - notBeforeNanos >= 0;
             if (share == null) {
                 pullAlone(mayPull);
             } else {
@@ -363,7 +360,7 @@ final class PullSource implements MessageSource {
         int batch = kind == Kind.SINGLE ? 1 : (int) Math.min(room, batchMax);
         cutShort = batch < room;
         if (window.messages() == 0) {
-            heardNanos = System.nanoTime();
+            heardNanos = clock.nanoTime();
         }
         window.requested(batch, maxBytes);
         PullRequestOptions.Builder request = PullRequestOptions.builder(batch).maxBytes(maxBytes);
@@ -430,12 +427,12 @@ final class PullSource implements MessageSource {
     @Override
     public @Nullable String problem() {
         Long probed = probedNanos;
-        if (probed != null && System.nanoTime() - probed > PROBE_LIMIT) {
+        if (probed != null && clock.nanoTime() - probed > PROBE_LIMIT) {
             return "Its pull requests get no response; check that the consumer has a leader, and that the user may publish to "
                     + requests.subject();
         }
         Rejection last = rejection;
-        return last != null && System.nanoTime() - last.nanos() < REJECTION_LASTS
+        return last != null && clock.nanoTime() - last.nanos() < REJECTION_LASTS
                 ? "It cannot pull: " + last.reason()
                 : null;
     }

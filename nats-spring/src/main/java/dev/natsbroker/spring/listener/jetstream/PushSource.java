@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.SubscriptionPermission;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import io.nats.client.Connection;
@@ -24,10 +25,13 @@ final class PushSource implements MessageSource {
     private final long quietNanos;
     private final Inbound inbound;
     private final SubscriptionPermission permission;
-    private volatile long heardNanos = System.nanoTime();
+    private final NatsClock clock;
+    private volatile long heardNanos;
 
     /** Creates a source that checks that its consumer exists after being idle for {@code quiet}. */
-    PushSource(Connection connection, ConsumerInfo consumer, Duration quiet, Sink sink) {
+    PushSource(Connection connection, ConsumerInfo consumer, Duration quiet, NatsClock clock, Sink sink) {
+        this.clock = clock;
+        this.heardNanos = clock.nanoTime();
         this.quietNanos = quiet.toNanos();
         this.connection = connection;
         this.consumer = consumer.getConsumerConfiguration();
@@ -48,7 +52,7 @@ final class PushSource implements MessageSource {
     }
 
     private void onMessage(Message message) {
-        heardNanos = System.nanoTime();
+        heardNanos = clock.nanoTime();
         Status status = message.getStatus();
         if (status == null) {
             sink.accept(message);

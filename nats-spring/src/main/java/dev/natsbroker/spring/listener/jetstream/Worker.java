@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
@@ -28,6 +29,7 @@ final class Worker implements Runnable {
     private final ListenerSettings settings;
     private final DeliveryQueue queue;
     private final Lock filling;
+    private final NatsClock clock;
     private final @Nullable JetStreamMessageHandler handler;
     private final @Nullable JetStreamBatchHandler batchHandler;
     private final ListenerObserver observer;
@@ -78,6 +80,7 @@ final class Worker implements Runnable {
         this.gathered = new GatheredAcks(settings.id(), parts.scheduler());
         this.queue = queue;
         this.filling = filling;
+        this.clock = parts.clock();
         this.handler = handlers.single();
         this.batchHandler = handlers.batch();
         this.listener = listener;
@@ -258,7 +261,7 @@ final class Worker implements Runnable {
 
     /** Adds deliveries until the batch is full or its wait has elapsed. */
     private List<Delivery> fill(Delivery first) throws InterruptedException {
-        long deadline = System.nanoTime() + settings.batchWait().toNanos();
+        long deadline = clock.deadlineAfter(settings.batchWait());
         List<Delivery> deliveries = new ArrayList<>();
         List<Delivery> taken = List.of(first);
         while (!taken.isEmpty()) {

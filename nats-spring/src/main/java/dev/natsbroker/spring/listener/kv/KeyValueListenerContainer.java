@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.kv;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.kv.BucketEntry;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +44,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
 
     private final KeyValueListenerOptions options;
     private final ListenerInvoker invoker;
+    private final NatsClock clock;
     private final KeyValueBucket<byte[]> bucket;
     private final ReentrantLock gate = new ReentrantLock();
     private final Condition opened = gate.newCondition();
@@ -58,6 +59,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
             @Nullable Duration timeout) {
         super(id, connectionFactory, options.autoStartup(), options.shutdownTimeout());
         this.options = options;
+        this.clock = connectionFactory.getClock();
         this.invoker = new ListenerInvoker(id, handler, timeout, true);
         this.bucket =
                 new KeyValueTemplate(connectionFactory, new PayloadConverters()).bucket(options.bucket(), byte[].class);
@@ -71,7 +73,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
         /** Why there is no watch yet. */
         private volatile @Nullable NatsException failure;
 
-        /** The value of {@link System#nanoTime} when the running call began; null between calls. */
+        /** When the running call began; null between calls. */
         private volatile @Nullable Long callBegan;
 
         private boolean isStopped() {
@@ -97,9 +99,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                     e.getMessage());
             started.failure = e;
             publishFailure(e);
-            Thread starter = new Thread(() -> watchLater(started), "nats-watch-" + getId());
-            starter.setDaemon(true);
-            starter.start();
+            clock.execute("nats-watch-" + getId(), () -> watchLater(started));
         }
     }
 
@@ -115,7 +115,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
 
     private void watchLater(Run started) {
         try {
-            while (!started.stopped.await(options.retryInterval().toNanos(), TimeUnit.NANOSECONDS)) {
+            while (!clock.awaitUntil(clock.deadlineAfter(options.retryInterval()), started.stopped::await)) {
                 try {
                     watch(started);
                     log.info("Listener '{}' watches bucket '{}'", getId(), options.bucket());
@@ -153,7 +153,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     /** The gate is held while a handler runs. */
     private void awaitHandler(Duration limit) {
         try {
-            if (!gate.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!clock.awaitUntil(clock.deadlineAfter(limit), gate::tryLock)) {
                 log.warn("The handler of listener '{}' did not finish within {} and is interrupted", getId(), limit);
                 invoker.interruptAll();
                 return;
@@ -177,18 +177,14 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
 
     private void signal() {
         // on a separate thread: a handler may hold the gate for a long time, while signaling needs it only briefly
-        Thread signaller = new Thread(
-                () -> {
-                    gate.lock();
-                    try {
-                        opened.signalAll();
-                    } finally {
-                        gate.unlock();
-                    }
-                },
-                "nats-gate-" + getId());
-        signaller.setDaemon(true);
-        signaller.start();
+        clock.execute("nats-gate-" + getId(), () -> {
+            gate.lock();
+            try {
+                opened.signalAll();
+            } finally {
+                gate.unlock();
+            }
+        });
     }
 
     private void handle(Run running, BucketEntry<byte[]> entry) {
@@ -198,7 +194,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                 opened.await();
             }
             if (!running.isStopped() && getState() != ListenerState.STOPPING) {
-                running.callBegan = System.nanoTime();
+                running.callBegan = clock.nanoTime();
                 call(running, new BucketMessage(entry, patternOf(entry.key())));
             }
         } catch (InterruptedException e) {
@@ -268,7 +264,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     protected Duration longestCall() {
         Run running = run;
         Long began = running == null ? null : running.callBegan;
-        return began == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - began);
+        return began == null ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - began);
     }
 
     @Override

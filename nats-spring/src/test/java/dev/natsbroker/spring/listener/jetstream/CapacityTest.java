@@ -25,7 +25,8 @@ class CapacityTest {
                 .concurrency(concurrency)
                 .build();
 
-        assertThat(new Capacity(settings, true, new AtomicInteger()).threshold())
+        assertThat(new Capacity(settings.prefetch(), settings.concurrency(), settings.batchSize(), new AtomicInteger())
+                        .threshold())
                 .isEqualTo(threshold);
     }
 }
