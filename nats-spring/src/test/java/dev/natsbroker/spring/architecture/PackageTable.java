@@ -37,9 +37,17 @@ final class PackageTable {
         row("listener.method", "core", "support", "support.converter");
         row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
         row("listener.jetstream.consumer", "topology", "core", "support");
+        row("listener.jetstream.source", "listener", "core");
+        row("listener.jetstream.lag", "listener.jetstream.source", "core");
+        row("listener.jetstream.handling", "listener", "listener.method", "transaction", "core", "support.converter");
+        row("listener.jetstream.outbound", "listener.jetstream.consumer", "listener", "core", "support");
         row(
                 "listener.jetstream",
                 "listener.jetstream.consumer",
+                "listener.jetstream.source",
+                "listener.jetstream.lag",
+                "listener.jetstream.handling",
+                "listener.jetstream.outbound",
                 "listener",
                 "listener.method",
                 "topology",

@@ -4,6 +4,7 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.NatsClock;
 import java.lang.Thread.State;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ class HandlerSlotsTest {
     @RegisterExtension
     final LogCapture log = new LogCapture();
 
-    private final HandlerSlots slots = new HandlerSlots("a", 1, null);
+    private final HandlerSlots slots = new HandlerSlots("a", 1, null, NatsClock.system());
     private final List<String> handled = new CopyOnWriteArrayList<>();
 
     private void run(String subject, CompletableFuture<Void> result) {

@@ -1,8 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.core.NatsTimeoutException;
-import dev.natsbroker.spring.listener.ListenerCounters;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.List;
@@ -25,12 +23,7 @@ public interface Ack {
      * @param confirmTimeout the timeout of {@link #ackSync()}
      */
     static Ack of(Message message, Duration confirmTimeout) {
-        return new Delivery(
-                message,
-                new Delivery.DeliverySettings(true, confirmTimeout, () -> false),
-                new Counters(new ListenerCounters()),
-                null,
-                NatsClock.system().nanoTime());
+        return ListenerDelivery.ofFetched(message, confirmTimeout);
     }
 
     /**

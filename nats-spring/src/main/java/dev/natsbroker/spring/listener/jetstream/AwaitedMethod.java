@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.transaction.InboxEntry;
@@ -50,15 +51,15 @@ final class AwaitedMethod {
             return invoke(message);
         }
         // A reactive transaction is bound to no thread, so an Ack cannot find it by itself.
-        List<Delivery> held = holdsAcks ? DeliveryBatch.deliveriesOf(ack) : List.of();
-        held.forEach(Delivery::holdAck);
+        List<ListenerDelivery> held = holdsAcks ? DeliveryBatch.deliveriesOf(ack) : List.of();
+        held.forEach(ListenerDelivery::holdAck);
         boolean committed = false;
         try {
             Object result = advice.call(() -> invokeInTime(message, entry), entry);
             committed = true;
             return result;
         } catch (RolledBackException e) {
-            if (held.isEmpty() ? ack.isSettled() : held.stream().allMatch(Delivery::isAnswered)) {
+            if (held.isEmpty() ? ack.isSettled() : held.stream().allMatch(ListenerDelivery::isAnswered)) {
                 return null; // the method has decided with nak or term
             }
             throw e;

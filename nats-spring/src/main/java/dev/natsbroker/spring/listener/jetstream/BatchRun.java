@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
+import dev.natsbroker.spring.listener.jetstream.handling.RepeatedMessagesException;
+import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.DatabaseFailures;
 import dev.natsbroker.spring.transaction.TransactionWatch;
@@ -35,7 +37,7 @@ final class BatchRun {
     private final JetStreamBatchHandler handler;
     private final DeliveryBatch batch;
     private final BooleanSupplier isStopping;
-    private final Predicate<Delivery> mayWaitForSchema;
+    private final Predicate<ListenerDelivery> mayWaitForSchema;
 
     /** The parts that are still to be handled, as indexes, in the order of the stream. */
     private final Deque<List<Integer>> parts = new ArrayDeque<>();
@@ -54,7 +56,7 @@ final class BatchRun {
             JetStreamBatchHandler handler,
             DeliveryBatch batch,
             BooleanSupplier isStopping,
-            Predicate<Delivery> mayWaitForSchema) {
+            Predicate<ListenerDelivery> mayWaitForSchema) {
         this.handler = handler;
         this.batch = batch;
         this.isStopping = isStopping;
@@ -108,7 +110,8 @@ final class BatchRun {
     private void callOnce(DeliveryBatch some) throws Exception {
         TransactionWatch transactions = TransactionWatch.open();
         try (transactions) {
-            handler.onMessages(some.deliveries().stream().map(Delivery::message).toList(), some);
+            handler.onMessages(
+                    some.deliveries().stream().map(ListenerDelivery::message).toList(), some);
         } finally {
             wasRolledBack = transactions.isRolledBack();
         }

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamException;
+import dev.natsbroker.spring.listener.jetstream.outbound.ConfirmedPublisher;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import io.nats.client.Connection;

@@ -1,13 +1,14 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import java.time.Duration;
 import java.util.List;
 
 /** Acknowledges all deliveries of a batch. Thread-safe. */
-record DeliveryBatch(List<Delivery> deliveries) implements Ack {
+record DeliveryBatch(List<ListenerDelivery> deliveries) implements Ack {
     /** The deliveries that a handle settles; none if it is not a container's. */
-    static List<Delivery> deliveriesOf(Ack ack) {
-        if (ack instanceof Delivery one) {
+    static List<ListenerDelivery> deliveriesOf(Ack ack) {
+        if (ack instanceof ListenerDelivery one) {
             return List.of(one);
         }
         return ack instanceof DeliveryBatch batch ? batch.deliveries : List.of();
@@ -30,7 +31,7 @@ record DeliveryBatch(List<Delivery> deliveries) implements Ack {
 
     @Override
     public void nak() {
-        deliveries.forEach(Delivery::nak);
+        deliveries.forEach(ListenerDelivery::nak);
     }
 
     @Override
@@ -45,11 +46,11 @@ record DeliveryBatch(List<Delivery> deliveries) implements Ack {
 
     @Override
     public void inProgress() {
-        deliveries.forEach(Delivery::inProgress);
+        deliveries.forEach(ListenerDelivery::inProgress);
     }
 
     @Override
     public boolean isSettled() {
-        return deliveries.stream().allMatch(Delivery::isSettled);
+        return deliveries.stream().allMatch(ListenerDelivery::isSettled);
     }
 }

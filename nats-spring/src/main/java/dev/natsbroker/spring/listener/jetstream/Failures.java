@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.listener.jetstream.handling.Counters;
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
+import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
 import io.nats.client.api.RetentionPolicy;

@@ -6,6 +6,8 @@ import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamNotFoundException;
+import dev.natsbroker.spring.listener.jetstream.source.Capacity;
+import dev.natsbroker.spring.listener.jetstream.source.PullShares;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;

@@ -2,6 +2,9 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.jetstream.Intake.State;
+import dev.natsbroker.spring.listener.jetstream.handling.Counters;
+import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
+import dev.natsbroker.spring.listener.jetstream.handling.WorkerWatch;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +37,7 @@ final class Handling implements Worker.WorkerListener {
     private final Counters counters;
     private final Executor executor;
     private final Runnable onReleased;
-    private final DeliveryQueue queue;
+    private final DeliveryQueue<ListenerDelivery> queue;
     private final NatsClock clock;
 
     private final List<Worker> workers = new ArrayList<>();
@@ -59,7 +62,7 @@ final class Handling implements Worker.WorkerListener {
         this.counters = parts.counters();
         this.executor = parts.executor();
         this.clock = parts.clock();
-        this.queue = new DeliveryQueue(clock);
+        this.queue = new DeliveryQueue<>(clock);
         this.onReleased = onReleased;
         this.room = acknowledged ? null : new Room(settings.prefetch());
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
@@ -68,7 +71,9 @@ final class Handling implements Worker.WorkerListener {
         for (int i = 0; i < settings.concurrency(); i++) {
             workers.add(new Worker(parts, queue, filling, handlers, this));
         }
-        this.watches = workers.stream().map(WorkerWatch::new).toList();
+        this.watches = workers.stream()
+                .map(worker -> new WorkerWatch(worker::newestHeld))
+                .toList();
     }
 
     void start() {
@@ -87,9 +92,9 @@ final class Handling implements Worker.WorkerListener {
         }
     }
 
-    private void park(Intake intake, List<Delivery> deliveries) {
-        List<Delivery> staying = new ArrayList<>();
-        for (Delivery delivery : deliveries) {
+    private void park(Intake intake, List<ListenerDelivery> deliveries) {
+        List<ListenerDelivery> staying = new ArrayList<>();
+        for (ListenerDelivery delivery : deliveries) {
             if (intake.mustStay(delivery)) {
                 staying.add(delivery);
             } else {
@@ -129,13 +134,13 @@ final class Handling implements Worker.WorkerListener {
     }
 
     private void admit(Intake intake, List<Message> messages) {
-        List<Delivery> deliveries = intake.deliveriesOf(messages);
+        List<ListenerDelivery> deliveries = intake.deliveriesOf(messages);
         counters.received.add(deliveries.size());
         admission.lock();
         try {
             State now = intake.state();
             if (now == State.CLOSED && acknowledged) {
-                deliveries.forEach(Delivery::giveBack);
+                deliveries.forEach(ListenerDelivery::giveBack);
                 return;
             }
             counters.inFlight.addAndGet(deliveries.size());
@@ -194,7 +199,7 @@ final class Handling implements Worker.WorkerListener {
 
     /** When the oldest of the messages that are queued or in progress was stored; {@link Instant#MAX} if there is none. */
     Instant oldestHeld() {
-        List<Delivery> candidates = new ArrayList<>();
+        List<ListenerDelivery> candidates = new ArrayList<>();
         Set<Intake> seen = new HashSet<>();
         queue.snapshot().stream()
                 .filter(delivery -> seen.add(delivery.intake()))
@@ -218,7 +223,7 @@ final class Handling implements Worker.WorkerListener {
         workers.forEach(worker -> worker.forEachHeld(delivery -> signalProgress(delivery, nowNanos, nanos)));
     }
 
-    private void signalProgress(Delivery delivery, long nowNanos, long intervalNanos) {
+    private void signalProgress(ListenerDelivery delivery, long nowNanos, long intervalNanos) {
         try {
             delivery.signalProgress(nowNanos, intervalNanos);
         } catch (IllegalStateException e) {
@@ -257,7 +262,7 @@ final class Handling implements Worker.WorkerListener {
     void stop(Duration limit) {
         ending = true;
         queue.end();
-        List<Delivery> left = new ArrayList<>();
+        List<ListenerDelivery> left = new ArrayList<>();
         try {
             if (!clock.awaitUntil(clock.deadlineAfter(limit), ended::await)) {
                 log.warn(
@@ -273,11 +278,11 @@ final class Handling implements Worker.WorkerListener {
         }
         leaveNothing(left);
         left.forEach(delivery -> delivery.intake().park(delivery));
-        left.stream().map(Delivery::intake).distinct().forEach(Intake::giveBack);
+        left.stream().map(ListenerDelivery::intake).distinct().forEach(Intake::giveBack);
     }
 
     /** Empties the queue, so that workers that ignored the interrupt also terminate when they return. */
-    private void leaveNothing(List<Delivery> left) {
+    private void leaveNothing(List<ListenerDelivery> left) {
         left.addAll(queue.removeAll());
     }
 

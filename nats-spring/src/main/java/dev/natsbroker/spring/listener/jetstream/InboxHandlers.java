@@ -1,6 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.ListenerMessageIds;
+import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
+import dev.natsbroker.spring.listener.jetstream.handling.RepeatedMessagesException;
+import dev.natsbroker.spring.listener.jetstream.outbound.Result;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.transaction.Inbox;
 import dev.natsbroker.spring.transaction.InboxEntry;

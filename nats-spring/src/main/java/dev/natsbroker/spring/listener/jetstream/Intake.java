@@ -1,6 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.StreamPosition;
+import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
+import dev.natsbroker.spring.listener.jetstream.handling.Counters;
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import io.nats.client.Message;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
@@ -23,7 +26,7 @@ final class Intake {
     private final Counters counters;
     private final Failures failures;
     private final Delivery.DeliverySettings deliverySettings;
-    private final Queue<Delivery> parked = new ConcurrentLinkedQueue<>();
+    private final Queue<ListenerDelivery> parked = new ConcurrentLinkedQueue<>();
 
     /** Where an ordered consumer resumes; null for others. */
     private final @Nullable StreamPosition position;
@@ -59,7 +62,7 @@ final class Intake {
         this.position = parts.consumer().mode() == DeliveryMode.ORDERED ? position : null;
         this.check = check;
         this.deliverySettings = new Delivery.DeliverySettings(
-                acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated, parts.clock(), this);
+                acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated, parts.clock());
     }
 
     Failures failures() {
@@ -106,12 +109,12 @@ final class Intake {
         floor = used;
     }
 
-    List<Delivery> deliveriesOf(List<Message> messages) {
+    List<ListenerDelivery> deliveriesOf(List<Message> messages) {
         long now = deliverySettings.clock().nanoTime();
         AckFloor used = floor;
-        List<Delivery> deliveries = new ArrayList<>(messages.size());
+        List<ListenerDelivery> deliveries = new ArrayList<>(messages.size());
         for (Message message : messages) {
-            Delivery delivery = new Delivery(message, deliverySettings, counters, used, now);
+            ListenerDelivery delivery = new ListenerDelivery(message, deliverySettings, counters, used, now, this);
             if (used != null) {
                 used.received(delivery, now);
             }
@@ -121,7 +124,7 @@ final class Intake {
     }
 
     /** Whether the message would not be redelivered: there are no acknowledgements, or this is its last delivery. */
-    boolean mustStay(Delivery delivery) {
+    boolean mustStay(ListenerDelivery delivery) {
         return !acknowledged || failures.isLast(delivery);
     }
 
@@ -135,7 +138,7 @@ final class Intake {
     }
 
     /** Makes the next start of an ordered consumer begin no later than with this message. The source must be closed. */
-    void leaveForNextStart(Delivery delivery) {
+    void leaveForNextStart(ListenerDelivery delivery) {
         hasLeftForNextStart = true;
         Objects.requireNonNull(position).rewindTo(delivery.sequence());
     }
@@ -146,15 +149,15 @@ final class Intake {
     }
 
     /** Keeps a delivery for {@link #giveBack}. */
-    void park(Delivery delivery) {
+    void park(ListenerDelivery delivery) {
         parked.add(delivery);
     }
 
     /** Returns the held messages to the server, so that other instances receive them immediately. */
     void giveBack() {
         state = State.CLOSED;
-        List<Delivery> lost = new ArrayList<>();
-        for (Delivery delivery = parked.poll(); delivery != null; delivery = parked.poll()) {
+        List<ListenerDelivery> lost = new ArrayList<>();
+        for (ListenerDelivery delivery = parked.poll(); delivery != null; delivery = parked.poll()) {
             if (mustStay(delivery)) {
                 lost.add(delivery);
             }
@@ -166,7 +169,7 @@ final class Intake {
         }
     }
 
-    private void reportLost(List<Delivery> lost) {
+    private void reportLost(List<ListenerDelivery> lost) {
         StreamPosition resumed = position;
         if (resumed != null) { // the next start begins with them; the first may be of a stream that was replaced since
             lost.forEach(delivery -> resumed.rewindTo(delivery.sequence()));

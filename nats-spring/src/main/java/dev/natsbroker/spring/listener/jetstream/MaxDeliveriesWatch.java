@@ -2,6 +2,8 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.listener.jetstream.handling.Counters;
+import dev.natsbroker.spring.listener.jetstream.source.Inbound;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;

@@ -3,6 +3,9 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.listener.ListenerObservation;
+import dev.natsbroker.spring.listener.jetstream.outbound.ConfirmedPublisher;
+import dev.natsbroker.spring.listener.jetstream.outbound.Result;
+import dev.natsbroker.spring.listener.jetstream.outbound.ResultIds;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
 

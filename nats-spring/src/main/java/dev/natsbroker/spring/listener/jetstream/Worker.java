@@ -5,6 +5,10 @@ import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
+import dev.natsbroker.spring.listener.jetstream.handling.GatheredAcks;
+import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.RolledBackException;
@@ -27,7 +31,7 @@ final class Worker implements Runnable {
     private static final int CONFIRMATIONS = 3;
 
     private final ListenerSettings settings;
-    private final DeliveryQueue queue;
+    private final DeliveryQueue<ListenerDelivery> queue;
     private final Lock filling;
     private final NatsClock clock;
     private final @Nullable JetStreamMessageHandler handler;
@@ -38,13 +42,13 @@ final class Worker implements Runnable {
     private final GatheredAcks gathered;
 
     /** Handled deliveries that are acknowledged when their batch ends. */
-    private final List<Delivery> unacknowledged = new ArrayList<>();
+    private final List<ListenerDelivery> unacknowledged = new ArrayList<>();
 
     /** The deliveries of the batch, as they were taken from the queue; added by the worker, read by the thread that signals progress. */
-    private final Queue<List<Delivery>> current = new ConcurrentLinkedQueue<>();
+    private final Queue<List<ListenerDelivery>> current = new ConcurrentLinkedQueue<>();
 
     private int currentCount;
-    private volatile @Nullable Delivery single;
+    private volatile @Nullable ListenerDelivery single;
     private volatile @Nullable Thread thread;
     private volatile boolean hasWaitedForSchema;
 
@@ -70,7 +74,7 @@ final class Worker implements Runnable {
      */
     Worker(
             JetStreamConsumption.Parts parts,
-            DeliveryQueue queue,
+            DeliveryQueue<ListenerDelivery> queue,
             Lock filling,
             Handlers handlers,
             WorkerListener listener) {
@@ -115,12 +119,21 @@ final class Worker implements Runnable {
     }
 
     /** Calls {@code action} for each delivery in progress or not yet acknowledged. May be called by any thread. */
-    void forEachHeld(Consumer<Delivery> action) {
-        Delivery one = single;
+    void forEachHeld(Consumer<ListenerDelivery> action) {
+        ListenerDelivery one = single;
         if (one != null) {
             action.accept(one);
         }
         current.forEach(taken -> taken.forEach(action));
+    }
+
+    @Nullable
+    ListenerDelivery newestHeld() {
+        ListenerDelivery newest = single;
+        for (List<ListenerDelivery> taken : current) {
+            newest = taken.get(taken.size() - 1);
+        }
+        return newest;
     }
 
     /** Interrupts the handler. */
@@ -152,17 +165,17 @@ final class Worker implements Runnable {
     }
 
     private void handleMessages() throws InterruptedException {
-        Delivery next = queue.take();
+        ListenerDelivery next = queue.take();
         while (next != null) {
-            Delivery waiting = settings.ackMode() == AckMode.BATCH ? handleForBatch(next) : handleOne(next);
+            ListenerDelivery waiting = settings.ackMode() == AckMode.BATCH ? handleForBatch(next) : handleOne(next);
             next = waiting == null ? queue.take() : waiting;
         }
     }
 
     /** Returns the next delivery if one is waiting, in which case the acknowledgement may wait a moment for that one's. */
-    private @Nullable Delivery handleOne(Delivery delivery) throws InterruptedException {
+    private @Nullable ListenerDelivery handleOne(ListenerDelivery delivery) throws InterruptedException {
         single = delivery;
-        Delivery next = null;
+        ListenerDelivery next = null;
         try {
             call(delivery);
             next = queue.poll();
@@ -179,22 +192,22 @@ final class Worker implements Runnable {
     }
 
     /** Acknowledges when a batch is full or the queue is empty; until then, returns the next delivery. */
-    private @Nullable Delivery handleForBatch(Delivery delivery) throws InterruptedException {
+    private @Nullable ListenerDelivery handleForBatch(ListenerDelivery delivery) throws InterruptedException {
         hold(List.of(delivery));
         call(delivery);
-        Delivery next = currentCount >= settings.batchSize() ? null : queue.poll();
+        ListenerDelivery next = currentCount >= settings.batchSize() ? null : queue.poll();
         if (next == null) {
             acknowledgeTogether();
         }
         return next;
     }
 
-    private void hold(List<Delivery> taken) {
+    private void hold(List<ListenerDelivery> taken) {
         current.add(taken);
         currentCount += taken.size();
     }
 
-    private void call(Delivery delivery) {
+    private void call(ListenerDelivery delivery) {
         if (isKeptFromHandler(delivery)) {
             return;
         }
@@ -206,11 +219,11 @@ final class Worker implements Runnable {
         hasWaitedForSchema = false;
     }
 
-    private void deliver(Delivery delivery, JetStreamMessageHandler handler) throws Exception {
+    private void deliver(ListenerDelivery delivery, JetStreamMessageHandler handler) throws Exception {
         SchemaWait.run(() -> handler.onMessage(delivery.message(), delivery), () -> mayWaitForSchema(delivery));
     }
 
-    private boolean mayWaitForSchema(Delivery delivery) {
+    private boolean mayWaitForSchema(ListenerDelivery delivery) {
         boolean waits = delivery.intake().waitsForSchemas() && !listener.isEnding();
         if (waits) {
             hasWaitedForSchema = true;
@@ -224,7 +237,7 @@ final class Worker implements Runnable {
     }
 
     /** Settles a message that is left for the next start, only awaits its dead letter, or is in the wrong partition; returns whether it was one. */
-    private boolean isKeptFromHandler(Delivery delivery) {
+    private boolean isKeptFromHandler(ListenerDelivery delivery) {
         Intake intake = delivery.intake();
         if (intake.hasLeftForNextStart()) {
             intake.leaveForNextStart(delivery);
@@ -242,17 +255,17 @@ final class Worker implements Runnable {
     }
 
     private void handleBatches(JetStreamBatchHandler batch) throws InterruptedException {
-        for (List<Delivery> deliveries = nextBatch(); !deliveries.isEmpty(); deliveries = nextBatch()) {
+        for (List<ListenerDelivery> deliveries = nextBatch(); !deliveries.isEmpty(); deliveries = nextBatch()) {
             handleBatch(deliveries, batch);
         }
     }
 
     /** Returns an empty batch when the queue has ended. */
-    private List<Delivery> nextBatch() throws InterruptedException {
+    private List<ListenerDelivery> nextBatch() throws InterruptedException {
         // workers that filled their batches at the same time would share the messages of one
         filling.lockInterruptibly();
         try {
-            Delivery first = queue.take();
+            ListenerDelivery first = queue.take();
             return first == null ? List.of() : fill(first);
         } finally {
             filling.unlock();
@@ -260,10 +273,10 @@ final class Worker implements Runnable {
     }
 
     /** Adds deliveries until the batch is full or its wait has elapsed. */
-    private List<Delivery> fill(Delivery first) throws InterruptedException {
+    private List<ListenerDelivery> fill(ListenerDelivery first) throws InterruptedException {
         long deadline = clock.deadlineAfter(settings.batchWait());
-        List<Delivery> deliveries = new ArrayList<>();
-        List<Delivery> taken = List.of(first);
+        List<ListenerDelivery> deliveries = new ArrayList<>();
+        List<ListenerDelivery> taken = List.of(first);
         while (!taken.isEmpty()) {
             hold(taken);
             deliveries.addAll(taken);
@@ -273,7 +286,7 @@ final class Worker implements Runnable {
         return deliveries;
     }
 
-    private void handleBatch(List<Delivery> deliveries, JetStreamBatchHandler batch) {
+    private void handleBatch(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
         try {
             deliveries.removeIf(this::isKeptFromHandler);
             if (!deliveries.isEmpty()) {
@@ -284,7 +297,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void call(List<Delivery> deliveries, JetStreamBatchHandler batch) {
+    private void call(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
         deliveries.forEach(delivery -> counters.countReceived());
         BatchRun run = new BatchRun(batch, new DeliveryBatch(deliveries), listener::isStopping, this::mayWaitForSchema);
         if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
@@ -293,7 +306,7 @@ final class Worker implements Runnable {
         hasWaitedForSchema = false;
     }
 
-    private void batchFailed(List<Delivery> deliveries, Throwable failure) {
+    private void batchFailed(List<ListenerDelivery> deliveries, Throwable failure) {
         if (failure instanceof BatchFailureException partly) {
             settle(deliveries, partly.getFailures());
         } else {
@@ -301,7 +314,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void settle(List<Delivery> deliveries, Map<Integer, Throwable> failures) {
+    private void settle(List<ListenerDelivery> deliveries, Map<Integer, Throwable> failures) {
         for (int i = 0; i < deliveries.size(); i++) {
             Throwable failure = failures.get(i);
             if (failure == null) {
@@ -312,7 +325,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void succeeded(Delivery delivery) {
+    private void succeeded(ListenerDelivery delivery) {
         if (delivery.isAckRolledBack()) {
             failed(delivery, new RolledBackException(settings.id()));
             return;
@@ -337,7 +350,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void acknowledge(Delivery delivery) {
+    private void acknowledge(ListenerDelivery delivery) {
         if (delivery.sharesAcks()) {
             gathered.add(delivery);
             return;
@@ -354,7 +367,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void confirm(Delivery delivery) {
+    private void confirm(ListenerDelivery delivery) {
         for (int attempt = 1;
                 attempt <= CONFIRMATIONS && !Thread.currentThread().isInterrupted();
                 attempt++) {
@@ -372,7 +385,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void confirmTogether(List<Delivery> deliveries) {
+    private void confirmTogether(List<ListenerDelivery> deliveries) {
         try {
             Delivery.ackTogether(deliveries, true);
         } catch (NatsTimeoutException | IllegalStateException e) {
@@ -402,7 +415,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void failed(Delivery delivery, Throwable failure) {
+    private void failed(ListenerDelivery delivery, Throwable failure) {
         gathered.send(); // so that a nak or a dead letter does not overtake them
         counters.countFailed();
         if (listener.isEnding() && delivery.intake().isOrdered() && SchemaWait.isIncoming(failure)) {

@@ -7,7 +7,11 @@ import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.ListenerCounters;
+import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
+import dev.natsbroker.spring.listener.jetstream.handling.Counters;
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
@@ -125,12 +129,13 @@ class AckAllTest {
     }
 
     private static Delivery receive(AckFloor floor, Message message, long nowNanos) {
-        Delivery delivery = new Delivery(
+        Delivery delivery = new ListenerDelivery(
                 message,
-                new Delivery.DeliverySettings(true, LIMIT, () -> false),
+                new Delivery.DeliverySettings(true, LIMIT, () -> false, NatsClock.system()),
                 new Counters(new ListenerCounters()),
                 floor,
-                nowNanos);
+                nowNanos,
+                null);
         floor.received(delivery, nowNanos);
         return delivery;
     }

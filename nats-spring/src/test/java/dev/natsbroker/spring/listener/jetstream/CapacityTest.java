@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.listener.jetstream.source.Capacity;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.listener.jetstream.source.PullWindow;
 import io.nats.client.api.ConsumerConfiguration;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,30 @@
+package dev.natsbroker.spring.listener.jetstream.handling;
+
+import dev.natsbroker.spring.listener.ListenerCounters;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The counters of a container. Thread-safe. */
+public final class Counters {
+    /** Handler counters, common to all kinds of listeners. */
+    public final ListenerCounters handled;
+
+    public final LongAdder received = new LongAdder();
+    public final LongAdder acked = new LongAdder();
+    public final LongAdder nacked = new LongAdder();
+    public final LongAdder terminated = new LongAdder();
+    public final LongAdder deadLettered = new LongAdder();
+    public final LongAdder failed = new LongAdder();
+
+    /** Deliveries of messages that belong to another partition, by the partition that has them. */
+    public final Map<String, Long> misplaced = new ConcurrentHashMap<>();
+
+    public Counters(ListenerCounters handled) {
+        this.handled = handled;
+    }
+
+    /** Deliveries that are queued or being processed; a source checks this before it requests more. */
+    public final AtomicInteger inFlight = new AtomicInteger();
+}

@@ -1,0 +1,119 @@
+package dev.natsbroker.spring.listener.jetstream.handling;
+
+import io.nats.client.Message;
+import java.time.ZonedDateTime;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the failed messages of a listener that will be redelivered: the number of attempts, and the cause if a message is to be
+ * dead-lettered.
+ *
+ * <p>Design note: the server counts deliveries, including those that never reached a handler because the listener was paused or stopped, and
+ * cannot store an attempt count. So each listener keeps its own, from its first start until the process ends.
+ *
+ * <p>Thread-safe.
+ */
+public final class FailedMessages {
+    /** Above the usual max ack pending of a consumer; the count of an evicted message starts over. */
+    private static final int REMEMBERED_MAX = 100_000;
+
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Ordered by last failure, oldest first. Guarded by the lock. */
+    private final Map<Id, Failed> messages = new LinkedHashMap<>();
+
+    /** So that listeners without failures need no lock. */
+    private volatile boolean empty = true;
+
+    /** Identifies a stream message; the timestamp distinguishes it from a message of a recreated stream. */
+    private record Id(String stream, long sequence, ZonedDateTime stored) {
+        static Id of(Message message) {
+            return new Id(
+                    message.metaData().getStream(),
+                    message.metaData().streamSequence(),
+                    message.metaData().timestamp());
+        }
+    }
+
+    /**
+     * The state of a message that awaits redelivery.
+     *
+     * @param calls number of failed handler invocations
+     * @param cause the cause of its pending dead letter; null if the handler is to be retried
+     * @param letters number of failed attempts to publish the dead letter
+     */
+    record Failed(int calls, @Nullable Throwable cause, int letters) {
+        private static final Failed NEVER = new Failed(0, null, 0);
+    }
+
+    /** Records a handler failure; returns the number of failures so far. */
+    public int countCall(Message message) {
+        return change(message, before -> new Failed(before.calls + 1, before.cause, before.letters)).calls;
+    }
+
+    /** Records a failure to publish the dead letter, the only step that remains; returns the number of such failures so far. */
+    public int countLetter(Message message, Throwable cause) {
+        return change(message, before -> new Failed(before.calls, cause, before.letters + 1)).letters;
+    }
+
+    private Failed change(Message message, UnaryOperator<Failed> change) {
+        Id id = Id.of(message);
+        lock.lock();
+        try {
+            Failed before = messages.remove(id);
+            Failed after = change.apply(before == null ? Failed.NEVER : before);
+            messages.put(id, after);
+            if (messages.size() > REMEMBERED_MAX) {
+                messages.remove(messages.keySet().iterator().next());
+            }
+            empty = false;
+            return after;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the cause if the message only awaits dead-lettering and must not reach a handler again; null otherwise. */
+    @Nullable
+    public Throwable causeOf(Message message) {
+        if (empty) {
+            return null;
+        }
+        lock.lock();
+        try {
+            Failed found = messages.get(Id.of(message));
+            return found == null ? null : found.cause;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Discards the state of all messages, so that each has all its attempts again. */
+    public void clear() {
+        lock.lock();
+        try {
+            messages.clear();
+            empty = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Discards the state of a message that will not be redelivered. */
+    public void forget(Message message) {
+        if (empty) {
+            return;
+        }
+        lock.lock();
+        try {
+            messages.remove(Id.of(message));
+            empty = messages.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

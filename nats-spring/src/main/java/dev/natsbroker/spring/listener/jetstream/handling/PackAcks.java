@@ -1,0 +1,23 @@
+package dev.natsbroker.spring.listener.jetstream.handling;
+
+import dev.natsbroker.spring.client.PackedMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Acknowledges deliveries that came in packs of one origin. */
+enum PackAcks implements SharedAcks {
+    INSTANCE;
+
+    @Override
+    public void acknowledge(List<Delivery> deliveries, @Nullable Duration confirmTimeout)
+            throws InterruptedException, TimeoutException {
+        List<PackedMessage> messages = new ArrayList<>(deliveries.size());
+        for (Delivery delivery : deliveries) {
+            messages.add((PackedMessage) delivery.message());
+        }
+        messages.get(0).origin().acknowledge(messages, confirmTimeout);
+    }
+}

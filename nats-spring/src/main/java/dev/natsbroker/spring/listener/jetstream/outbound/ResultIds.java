@@ -1,0 +1,96 @@
+package dev.natsbroker.spring.listener.jetstream.outbound;
+
+import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.listener.ListenerMessageIds;
+import dev.natsbroker.spring.listener.jetstream.consumer.ResultIdScheme;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamInfo;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the message id of a listener's results. Releases up to 0.3.0 derive it from the sequence alone, and a result that one of them has
+ * published must keep that id when its message is redelivered. So only consumers that are marked when they are created use the
+ * {@linkplain ListenerMessageIds position} at once. Calls block. Thread-safe.
+ */
+public final class ResultIds {
+
+    /** Publishes one result. */
+    public interface Publisher {
+        /** Returns the acknowledgement; null if no stream has the subject. */
+        @Nullable
+        PublishAck publish(String id);
+    }
+
+    private final JetStreamOptions options;
+
+    /** The streams or partitions whose consumer is not marked. */
+    private final Set<String> bySequence = ConcurrentHashMap.newKeySet();
+
+    public ResultIds(JetStreamOptions options) {
+        this.options = options;
+    }
+
+    public void use(ConsumerInfo consumer) {
+        if (ResultIdScheme.isByPosition(consumer)) {
+            bySequence.remove(consumer.getStreamName());
+        } else {
+            bySequence.add(consumer.getStreamName());
+        }
+    }
+
+    /** Publishes a result so that its stream stores it once. */
+    public void publishOnce(Message source, Result result, Publisher publisher) {
+        if (bySequence.contains(source.metaData().getStream())) {
+            ListenerMessageIds.addSourceTime(source.metaData(), result.headers());
+            PublishAck ack =
+                    publisher.publish(ListenerMessageIds.ofResultBySequence(source.metaData(), result.target()));
+            if (ack == null || !ack.isDuplicate() || !mayBeOfEarlierStream(ack, source)) {
+                return;
+            }
+        }
+        publisher.publish(ListenerMessageIds.ofResult(source.metaData(), result.target()));
+    }
+
+    /** Whether the result that has taken the id may come from a predecessor of the source's stream. In doubt, storing two is better than none. */
+    private boolean mayBeOfEarlierStream(PublishAck duplicate, Message source) {
+        try {
+            JetStreamManagement streams = source.getConnection().jetStreamManagement(options);
+            ZonedDateTime created =
+                    streams.getStreamInfo(source.metaData().getStream()).getCreateTime();
+            if (!remembersIdsOf(streams.getStreamInfo(duplicate.getStream()), created)) {
+                return false;
+            }
+            ZonedDateTime stored = streams.getMessage(duplicate.getStream(), duplicate.getSeqno())
+                    .getTime();
+            // A restored stream is younger than its messages.
+            return stored == null
+                    || stored.isBefore(created)
+                            && stored.isBefore(source.metaData().timestamp());
+        } catch (JetStreamApiException e) {
+            return e.getApiErrorCode() == ErrorCodes.NO_MESSAGE || isFirstDelivery(source);
+        } catch (IOException e) { // a request that the user may not send gets no response
+            return isFirstDelivery(source);
+        }
+    }
+
+    private static boolean remembersIdsOf(StreamInfo target, ZonedDateTime time) {
+        Duration window = Objects.requireNonNullElse(target.getConfiguration().getDuplicateWindow(), Duration.ZERO);
+        ZonedDateTime now = target.getTimestamp();
+        return now == null || !time.plus(window).isBefore(now);
+    }
+
+    private static boolean isFirstDelivery(Message source) {
+        return source.metaData().deliveredCount() == 1;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.natsbroker.spring.listener.jetstream.source;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * How many more messages a container can hold: up to its prefetch, and fewer of large ones, but always enough to occupy its handlers.
+ * Thread-safe; of two sizes that partitions report at once, one may not count.
+ */
+public final class Capacity {
+    private static final long HELD_BYTES = 32 << 20;
+
+    /** About this many of the last messages make up the average size. */
+    private static final int AVERAGED = 8;
+
+    private final AtomicInteger held;
+    private final int prefetch;
+    private final long least;
+    /** 0 unless the handler takes batches. */
+    private final int batchSize;
+
+    private volatile long averageBytes;
+    private volatile int limit;
+
+    /**
+     * Creates the capacity of a container.
+     *
+     * @param batchSize 0 unless its handler takes batches
+     * @param held how many messages it holds
+     */
+    public Capacity(int prefetch, int concurrency, int batchSize, AtomicInteger held) {
+        this.held = held;
+        this.prefetch = prefetch;
+        this.least = (long) concurrency * (batchSize > 0 ? batchSize : 2);
+        this.batchSize = batchSize;
+        this.limit = prefetch;
+    }
+
+    /** Notes that so many messages have arrived, with so many bytes in all. */
+    void noteSizes(int messages, long bytes) {
+        long average = averageBytes;
+        average += (bytes / messages - average) * Math.min(messages, AVERAGED) / AVERAGED;
+        averageBytes = average;
+        int fitting = (int) Math.min(prefetch, Math.max(least, HELD_BYTES / Math.max(1, average)));
+        if (fitting != limit) {
+            limit = fitting;
+        }
+    }
+
+    int limit() {
+        return limit;
+    }
+
+    /** Whether there are so many unused places that the handlers could run out of messages. */
+    boolean isNeededByHandlers(int unused) {
+        return unused > 0 && limit - unused < least;
+    }
+
+    /** May be negative. */
+    int free() {
+        return limit - held.get();
+    }
+
+    /** The free capacity that justifies a request, which costs both sides as much as some hundred small messages. */
+    public int threshold() {
+        int half = limit / 2;
+        if (batchSize == 0) {
+            return Math.max(1, half);
+        }
+        // What is not requested yet must leave enough to fill a batch for each handler.
+        long spare = Math.min(half, limit - least);
+        return (int) Math.max(1, Math.max(Math.min(batchSize, half), spare - spare % batchSize));
+    }
+}

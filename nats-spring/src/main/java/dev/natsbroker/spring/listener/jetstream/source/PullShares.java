@@ -1,0 +1,131 @@
+package dev.natsbroker.spring.listener.jetstream.source;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides a listener's capacity among the pull requests to its partitions.
+ *
+ * <p>A request for one message may wait at the server and reserves nothing, so an idle partition takes nothing from the others, and the listener holds at
+ * most one message for each further partition beyond its prefetch. Larger requests reserve their places, expire soon, and are granted in the order in which
+ * they were wanted. A partition asks for twice as much after a request that was filled, and for less after one that was not.
+ *
+ * <p>Thread-safe. No source is called under the lock.
+ */
+public final class PullShares {
+    private final Capacity capacity;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Set<Share> waiting = new LinkedHashSet<>();
+    private final AtomicInteger reserved = new AtomicInteger();
+
+    /** The first that waits, so that a worker needs no lock to see that nothing is due. */
+    private volatile @Nullable Share first;
+
+    public PullShares(Capacity capacity) {
+        this.capacity = capacity;
+    }
+
+    /** @param pull makes the source {@linkplain Share#take take} places or {@linkplain Share#leave leave} */
+    Share newShare(Runnable pull) {
+        return new Share(pull);
+    }
+
+    /** Lets the partitions pull for which there is room now. The caller must not hold the lock of a source. */
+    public void serve() {
+        for (Share next = first; next != null && isDue(next); next = first) {
+            next.pull.run();
+        }
+    }
+
+    private boolean isDue(Share share) {
+        int available = capacity.free() - reserved.get();
+        return available >= Math.min(share.wanted, capacity.threshold()) || capacity.isNeededByHandlers(available);
+    }
+
+    /** The part of one source, whose lock guards it. It has one request at a time. */
+    final class Share {
+        private final Runnable pull;
+        private volatile int wanted = 1;
+        private int requested;
+        private int received;
+        private int places;
+
+        private Share(Runnable pull) {
+            this.pull = pull;
+        }
+
+        /**
+         * Reserves the places for a request, and returns how many; 0 if the source must wait to be called.
+         *
+         * @param cannotWait whether others wait for this source, which then gets one message ahead of its turn
+         */
+        int take(boolean cannotWait) {
+            lock.lock();
+            try {
+                int batch = 0;
+                if ((first == null || first == this) && isDue(this)) {
+                    batch = Math.min(wanted, capacity.free() - reserved.get());
+                } else if ((wanted == 1 || cannotWait) && capacity.free() > 0) {
+                    batch = 1;
+                }
+                reserveFor(batch);
+                setWaiting(batch <= 0);
+                return batch;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Gives up its position among those that wait. */
+        void leave() {
+            lock.lock();
+            try {
+                setWaiting(false);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void setWaiting(boolean isWaiting) {
+            if (isWaiting ? waiting.add(this) : waiting.remove(this)) {
+                first = waiting.isEmpty() ? null : waiting.iterator().next();
+            }
+        }
+
+        /** Notes what was really requested after {@link #take}, which may be less or nothing. */
+        void requested(int batch) {
+            requested = batch;
+            received = 0;
+            reserveFor(batch);
+        }
+
+        void received(int count) {
+            received += count;
+            reserveFor(Math.min(places + 1, requested - received));
+        }
+
+        /** Frees the places of a request that may never end. */
+        void lapse() {
+            reserveFor(0);
+        }
+
+        void endRequest() {
+            if (requested > 0) {
+                long next = received >= requested ? Math.max(wanted, 2L * requested) : Math.max(received, wanted / 4);
+                wanted = (int) Math.max(1, Math.min(next, capacity.limit()));
+            }
+            requested(0);
+        }
+
+        private void reserveFor(int outstanding) {
+            int now = Math.max(0, outstanding - 1);
+            if (now != places) {
+                reserved.addAndGet(now - places);
+                places = now;
+            }
+        }
+    }
+}

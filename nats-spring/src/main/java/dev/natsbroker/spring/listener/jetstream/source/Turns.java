@@ -1,0 +1,54 @@
+package dev.natsbroker.spring.listener.jetstream.source;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** A fair semaphore for callers that must not block. Thread-safe. */
+public final class Turns {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Queue<CompletableFuture<@Nullable Void>> waiting = new ArrayDeque<>();
+    private int free;
+
+    public Turns(int atATime) {
+        this.free = atATime;
+    }
+
+    /** Returns a turn, which completes when it begins, on the thread that has ended another one. */
+    public CompletableFuture<@Nullable Void> take() {
+        CompletableFuture<@Nullable Void> turn = new CompletableFuture<>();
+        lock.lock();
+        try {
+            if (free > 0) {
+                free--;
+                turn.complete(null);
+            } else {
+                waiting.add(turn);
+            }
+            return turn;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends a turn, or stops waiting for it. Called once for each turn. */
+    public void end(CompletableFuture<@Nullable Void> turn) {
+        CompletableFuture<@Nullable Void> next;
+        lock.lock();
+        try {
+            if (waiting.remove(turn)) {
+                return;
+            }
+            next = waiting.poll();
+            if (next == null) {
+                free++;
+                return;
+            }
+        } finally {
+            lock.unlock();
+        }
+        next.complete(null);
+    }
+}
