@@ -19,10 +19,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Addresses the messages of one connection to their partitions. Its methods may wait for the server, once for each stream. Thread-safe. */
+/** Addresses the messages of one connection to their partitions. Its public methods may wait for the server, once for each stream. Thread-safe. */
 public final class PartitionRouter {
-    /** A message as it is to be sent, or as it was given and why it cannot be. */
-    record Routed(StreamMessage message, @Nullable PublishFailure failure) {}
+    /**
+     * A message as it is to be sent, or as it was given and why it cannot be.
+     *
+     * @param stream null unless the subject is that of a partitioned stream
+     * @param needsLookup whether the message has to wait for {@link #lookUp}
+     */
+    record Routed(
+            StreamMessage message,
+            @Nullable Partitioning stream,
+            boolean needsLookup,
+            @Nullable PublishFailure failure) {}
+
+    /** Why the partitions of a stream are still not known. */
+    record LookupFailure(PublishFailure failure, boolean isRetriable) {
+        LookupFailure(String why, boolean isRetriable) {
+            this(PublishFailure.of(Verdict.REFUSED_FOR_NOW, Cause.NO_PARTITION, why), isRetriable);
+        }
+    }
 
     private record Listing(long askedAt, List<Partitioning> streams) {}
 
@@ -84,18 +100,42 @@ public final class PartitionRouter {
         return stream == null ? null : PartitionedMessage.of(stream, subject, headers);
     }
 
+    /** Never asks the server. */
     Routed route(StreamMessage message) {
-        try {
-            PartitionedMessage addressed = address(
-                    message.subject(), message.headers(), message.timeouts().total());
-            return new Routed(addressed == null ? message : message.as(addressed), null);
-        } catch (IllegalArgumentException e) {
-            return new Routed(message, PublishFailure.unsent(e));
-        } catch (NatsException e) {
-            return new Routed(
-                    message,
-                    PublishFailure.of(Verdict.REFUSED_FOR_NOW, Cause.NO_PARTITION, String.valueOf(e.getMessage())));
+        PartitionRoutes.Route known = routes.knownRouteOf(message.subject());
+        if (known == null) {
+            return new Routed(message, null, false, null);
         }
+        Partitioning stream = known.partitioning();
+        if (!known.isConfirmed()) {
+            return new Routed(message, stream, true, null);
+        }
+        try {
+            return new Routed(
+                    message.as(PartitionedMessage.of(stream, message.subject(), message.headers())),
+                    stream,
+                    false,
+                    null);
+        } catch (IllegalArgumentException e) {
+            return new Routed(message, stream, false, PublishFailure.unsent(e));
+        }
+    }
+
+    /** Asks the server once, and blocks. Returns null if {@link #route} now knows the subject. */
+    @Nullable
+    LookupFailure lookUp(String subject) {
+        try {
+            routes.streamOf(subject, server);
+            return null;
+        } catch (NatsException e) {
+            return new LookupFailure(String.valueOf(e.getMessage()), false);
+        } catch (IOException | JetStreamApiException | RuntimeException e) {
+            return new LookupFailure(notLookedUp(subject, e.getMessage()), isTemporary(e));
+        }
+    }
+
+    static String notLookedUp(String subject, @Nullable String why) {
+        return "The partitions of the stream at '" + subject + "' could not be looked up: " + why;
     }
 
     /** Waits in real time, as the client library's requests do. */
@@ -109,10 +149,7 @@ public final class PartitionRouter {
                 if (!isTemporary(e)
                         || System.nanoTime() - firstFailure >= limit.toNanos()
                         || Thread.currentThread().isInterrupted()) {
-                    throw new NatsException(
-                            "The partitions of the stream at '" + subject + "' could not be looked up: "
-                                    + e.getMessage(),
-                            e);
+                    throw new NatsException(notLookedUp(subject, e.getMessage()), e);
                 }
                 LockSupport.parkNanos(Retries.PAUSE.toNanos());
             }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.client.PublishFailure.Verdict;
+import dev.natsbroker.spring.partition.Partitioning;
 import org.jspecify.annotations.Nullable;
 
 /** A message between its call and its outcome, with what is known of its attempts. Owned by a {@link PublishQueue}. */
@@ -15,6 +16,8 @@ final class PendingPublish {
     private final long order;
     private final PublishCall call;
     private final @Nullable KeyChain chain;
+    private StreamMessage message;
+    private @Nullable Partitioning partitioning;
     private boolean isOrdered;
     private @Nullable StreamQueue queue;
     private @Nullable Destination destination;
@@ -44,6 +47,7 @@ final class PendingPublish {
     PendingPublish(long order, PublishCall call, @Nullable KeyChain chain, boolean isOrdered) {
         this.order = order;
         this.call = call;
+        this.message = call.message();
         this.chain = chain;
         this.isOrdered = isOrdered;
     }
@@ -56,12 +60,25 @@ final class PendingPublish {
         return call;
     }
 
+    /** As it is sent; its call has it as it was given. */
     StreamMessage message() {
-        return call.message();
+        return message;
+    }
+
+    /** Null unless its stream is partitioned. */
+    @Nullable
+    Partitioning partitioning() {
+        return partitioning;
+    }
+
+    void address(StreamMessage addressed, @Nullable Partitioning stream) {
+        message = addressed;
+        partitioning = stream;
+        refusal = null;
     }
 
     String subject() {
-        return call.message().subject();
+        return message.subject();
     }
 
     @Nullable

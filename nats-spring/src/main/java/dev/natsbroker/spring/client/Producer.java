@@ -15,6 +15,7 @@ import io.nats.client.api.PublishAck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,6 +47,8 @@ public final class Producer {
     private static final int BUSY = 128;
     /** A caller waits for a stream's first answer, so that what it sends next in another way cannot overtake its message. */
     private static final Duration SESSION_WAIT = Duration.ofMillis(500);
+    /** For the same reason, the caller that begins the lookup of a stream's partitions waits for it. */
+    private static final Duration LOOKUP_WAIT = Duration.ofMillis(250);
     /** Short, because a dependent action may itself be what closes the application. */
     private static final Duration CALLBACKS_LIMIT = Duration.ofSeconds(1);
 
@@ -83,6 +86,7 @@ public final class Producer {
     // guarded by lock
     private final PublishQueue queue = new PublishQueue(new Port(), SipHash.random());
     private final PublishLedger ledger = queue.ledger();
+    private final UnroutedPublishes unrouted;
     private final PublishWindow window;
     private final PackingSender sender;
     private final ServerLink link;
@@ -101,6 +105,7 @@ public final class Producer {
         this.completions = new Completions(scheduler);
         this.lookup = new StreamLookup(connection, settings.options());
         this.partitions = new PartitionRouter(connection, settings.options(), settings.routes());
+        this.unrouted = new UnroutedPublishes(new Port(), partitions, ledger);
         this.duplicateWindows = new DuplicateWindows(connection, settings.options(), scheduler);
         this.window = new PublishWindow(scheduler.nanoTime());
         this.sender = new PackingSender(connection, settings.isFiltered());
@@ -131,11 +136,11 @@ public final class Producer {
     public PublishOutcome publish(StreamMessage message) {
         BlockingQueue<PublishOutcome> outcome = new LinkedBlockingQueue<>();
         Routed routed = partitions.route(message);
-        PublishCall call = new PublishCall(routed.message(), scheduler.nanoTime(), null, outcome::add);
+        PublishCall call = new PublishCall(message, scheduler.nanoTime(), null, outcome::add);
         PendingPublish publish = updateAndGet(call.calledAt(), now -> {
             String key = message.key();
             KeyChain chain = key == null ? null : ledger.chains().find(key, now);
-            PendingPublish added = add(ledger.admit(call, chain, chain != null), routed.failure(), now);
+            PendingPublish added = add(ledger.admit(call, chain, chain != null), routed, null, now);
             sender.flush();
             return added;
         });
@@ -149,7 +154,7 @@ public final class Producer {
         } catch (InterruptedException e) {
             PublishFailure interrupted = interrupted(Verdict.UNKNOWN);
             update(now -> {
-                if (publish.queue() != null) {
+                if (ledger.isPending(publish)) {
                     ledger.end(publish, interrupted, now);
                 }
             });
@@ -169,20 +174,23 @@ public final class Producer {
             @Nullable AwaitedFuture<?> future,
             Consumer<PublishOutcome> then) {
         Routed routed = partitions.route(given);
-        StreamMessage message = routed.message();
-        PublishCall call = new PublishCall(message, scheduler.nanoTime(), continuations, future, then);
+        PublishCall call = new PublishCall(given, scheduler.nanoTime(), continuations, future, then);
         lock.lock(); // as in update, without a lambda for each message
         try {
             long called = call.calledAt();
             followLink(called);
-            boolean mustWait = !hasRoomFor(message, called) || queue.wouldWaitForSession(message, called);
-            PublishFailure failure = mustWait && routed.failure() == null ? awaitTurn(call) : routed.failure();
+            boolean mustWait = !hasRoomFor(routed, called) || wouldWaitForSession(routed, called);
+            PublishFailure failure = mustWait && routed.failure() == null ? awaitTurn(call, routed) : null;
             long now = mustWait ? scheduler.nanoTime() : called;
-            String key = message.key();
+            boolean beginsLookup = routed.needsLookup() && !unrouted.hasBacklogFor(given.subject());
+            String key = given.key();
             PendingPublish publish =
                     ledger.admit(call, key == null ? null : ledger.chains().findOrStart(key, now), true);
-            add(publish, failure, now);
+            add(publish, routed, failure, now);
             flushOrLinger(now);
+            if (beginsLookup) {
+                awaitLookup(given.subject());
+            }
         } finally {
             unlockAndComplete();
         }
@@ -196,11 +204,12 @@ public final class Producer {
      */
     public boolean publishNext(KeyChain chain, StreamMessage message, Consumer<PublishOutcome> then) {
         Routed routed = partitions.route(message);
-        PublishCall call = new PublishCall(routed.message(), scheduler.nanoTime(), null, then);
+        PublishCall call = new PublishCall(message, scheduler.nanoTime(), null, then);
         return updateAndGet(call.calledAt(), now -> {
-            boolean canFollow = queue.canFollow(chain, routed.message(), now);
+            boolean canFollow =
+                    waitsForLookup(call, routed) ? chain.last() == null : queue.canFollow(chain, routed.message(), now);
             if (canFollow) {
-                add(ledger.admit(call, chain, false), routed.failure(), now);
+                add(ledger.admit(call, chain, false), routed, null, now);
             }
             return canFollow;
         });
@@ -213,20 +222,37 @@ public final class Producer {
         }
     }
 
-    private boolean hasRoomFor(StreamMessage message, long now) {
-        return queue.hasRoomFor(message, window.size(now), now);
+    /** Messages that wait for their partitions take no room from the other streams. */
+    private boolean hasRoomFor(Routed routed, long now) {
+        return queue.hasRoomFor(routed.message(), window.size(now) + (routed.needsLookup() ? 0 : unrouted.size()), now);
+    }
+
+    private boolean wouldWaitForSession(Routed routed, long now) {
+        return !routed.needsLookup() && queue.wouldWaitForSession(routed.message(), now);
+    }
+
+    private boolean waitsForLookup(PublishCall call, Routed routed) {
+        return routed.needsLookup() || unrouted.hasBacklogFor(call.message().subject());
+    }
+
+    private void awaitLookup(String subject) {
+        try {
+            for (long left = LOOKUP_WAIT.toNanos(); left > 0 && link.isUp() && unrouted.hasBacklogFor(subject); ) {
+                left = changed.awaitNanos(left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Returns null if the message may now be added. */
-    private @Nullable PublishFailure awaitTurn(PublishCall call) {
-        StreamMessage message = call.message();
+    private @Nullable PublishFailure awaitTurn(PublishCall call, Routed routed) {
         long endOfSessionWait =
                 System.nanoTime() + SESSION_WAIT.toNanos(); // the wait must end while a test's clock stands still
         try {
             for (long now = call.calledAt(); now - call.deadline() < 0; now = scheduler.nanoTime()) {
-                boolean awaitsSession =
-                        System.nanoTime() - endOfSessionWait < 0 && queue.wouldWaitForSession(message, now);
-                if (!awaitsSession && hasRoomFor(message, now)) {
+                boolean awaitsSession = System.nanoTime() - endOfSessionWait < 0 && wouldWaitForSession(routed, now);
+                if (!awaitsSession && hasRoomFor(routed, now)) {
                     return null;
                 }
                 long unused = changed.awaitNanos(TICK.toNanos());
@@ -243,22 +269,29 @@ public final class Producer {
     }
 
     /** A publish that has failed already still takes its place, so that later messages of its key do not overtake it. */
-    private PendingPublish add(PendingPublish publish, @Nullable PublishFailure failure, long now) {
+    private PendingPublish add(PendingPublish publish, Routed routed, @Nullable PublishFailure refusal, long now) {
+        ledger.address(publish, routed.message(), routed.stream());
+        PublishFailure failure = refusal == null ? reasonNotToAdd(routed) : refusal;
         if (failure != null) {
             ledger.end(publish, failure, now);
-            return publish;
+        } else if (waitsForLookup(publish.call(), routed)) {
+            unrouted.add(publish, routed.stream());
+        } else {
+            queue.add(publish, now);
         }
-        StreamMessage message = publish.message();
+        keepTicking();
+        return publish;
+    }
+
+    private @Nullable PublishFailure reasonNotToAdd(Routed routed) {
+        StreamMessage message = routed.message();
         try {
             OutboundMessage.requireFits(connection, message.subject(), message.headers(), message.body());
             requireOpen(message);
+            return routed.failure();
         } catch (IllegalStateException | PayloadTooLargeException e) {
-            ledger.end(publish, PublishFailure.unsent(e), now);
-            return publish;
+            return PublishFailure.unsent(e);
         }
-        queue.add(publish, now);
-        keepTicking();
-        return publish;
     }
 
     private void requireOpen(StreamMessage message) {
@@ -325,6 +358,7 @@ public final class Producer {
             queue.denied(denied, now);
         }
         queue.advance(now);
+        unrouted.advance(now);
     }
 
     /** Waits until all publishes have their outcome, at most for {@code limit}, and accepts no more. Fails the rest, and returns their number. */
@@ -412,7 +446,29 @@ public final class Producer {
         isLingering = false;
     }
 
-    private final class Port implements PublishQueue.Port {
+    private final class Port implements PublishQueue.Port, UnroutedPublishes.Port {
+        @Override
+        public void lookUpPartitions(String subject, ObjLongConsumer<Optional<PartitionRouter.LookupFailure>> then) {
+            scheduler.execute(() -> {
+                var failure = Optional.ofNullable(partitions.lookUp(subject));
+                update(now -> {
+                    then.accept(failure, now);
+                    changed.signalAll();
+                });
+            });
+        }
+
+        @Override
+        public void routed(PendingPublish publish, Routed routed, long now) {
+            ledger.address(publish, routed.message(), routed.stream());
+            PublishFailure failure = routed.failure();
+            if (failure == null) {
+                queue.add(publish, now);
+            } else {
+                ledger.giveUp(publish, failure, now);
+            }
+        }
+
         @Override
         public boolean isConnected() {
             return link.isUp();
@@ -475,6 +531,7 @@ public final class Producer {
 
         @Override
         public void ended(PendingPublish publish, PublishOutcome outcome) {
+            unrouted.remove(publish);
             counts.ended(publish, outcome, scheduler);
             completions.add(publish.call(), outcome);
         }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.partition.Partitioning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +63,16 @@ final class PublishLedger {
             chain.added(publish);
         }
         return publish;
+    }
+
+    /** Sets the form in which a publish is sent. It must be in no queue. */
+    void address(PendingPublish publish, StreamMessage addressed, @Nullable Partitioning stream) {
+        bytes += addressed.size() - publish.message().size();
+        publish.address(addressed, stream);
+    }
+
+    boolean isPending(PendingPublish publish) {
+        return withOrder(publish.order()) != null;
     }
 
     @Nullable

@@ -110,7 +110,7 @@ final class PublishQueue {
 
     void add(PendingPublish publish, long now) {
         KeyChain chain = publish.chain();
-        if (chain != null && chain.isBroken()) {
+        if (chain != null && chain.isBrokenBefore(publish)) {
             ledger.end(publish, PublishFailure.BEHIND_FAILURE, now);
         } else {
             sendDue(enqueue(publish, now), now);

@@ -20,7 +20,7 @@ public final class PartitionRoutes {
     private static final long ABSENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** @param isConfirmed whether the server has described it */
-    private record Route(Partitioning partitioning, boolean isConfirmed) {}
+    public record Route(Partitioning partitioning, boolean isConfirmed) {}
 
     /** The server lacked the stream of a followed route. If that was confirmed, it is another JetStream; otherwise the stream may still come. */
     private record Absence(boolean wasConfirmed, long askedAt) {
@@ -78,6 +78,22 @@ public final class PartitionRoutes {
         return route == null ? null : route.partitioning.stream();
     }
 
+    /** What is known of a subject without asking the server: null if it has no partitions, and not confirmed if {@link #streamOf} has to ask. */
+    public @Nullable Route knownRouteOf(String subject) {
+        Route own = routeOf(subject);
+        Route other = own == null ? followedRouteOf(subject) : null;
+        return other == null ? own : new Route(other.partitioning, false);
+    }
+
+    private @Nullable Route followedRouteOf(String subject) {
+        Route route = followed.get().routeOf(subject);
+        if (route == null) {
+            return null;
+        }
+        Absence absence = absences.get(route.partitioning.stream());
+        return absence != null && absence.holdsFor(route) ? null : route;
+    }
+
     private @Nullable Route routeOf(String subject) {
         List<Route> all = routes.get();
         for (int i = 0; i < all.size(); i++) {
@@ -114,15 +130,11 @@ public final class PartitionRoutes {
 
     private @Nullable Partitioning followedStreamOf(String subject, PartitionLookup server)
             throws IOException, JetStreamApiException {
-        Route route = followed.get().routeOf(subject);
+        Route route = followedRouteOf(subject);
         if (route == null) {
             return null;
         }
         String stream = route.partitioning.stream();
-        Absence absence = absences.get(stream);
-        if (absence != null && absence.holdsFor(route)) {
-            return null;
-        }
         Partitioning existing = server.findIfOffered(stream);
         if (existing == null || !existing.captures(subject)) {
             absences.put(stream, new Absence(route.isConfirmed, System.nanoTime()));
