@@ -120,6 +120,17 @@ public final class NatsClock {
         submit(() -> runAs(threadName, classes, task));
     }
 
+    /**
+     * Starts a thread without any thread-local value, by which a routing DataSource would choose a tenant's database. One of the scheduler may have
+     * inherited such a value, or kept it from an earlier task.
+     */
+    public static Thread startFreshThread(String name, Runnable work) {
+        Thread thread = new Thread(null, work, name, 0, false);
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
     private static void runAs(String threadName, @Nullable ClassLoader classes, Runnable task) {
         Thread thread = Thread.currentThread();
         String formerName = thread.getName();

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.kv;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.Silences;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.backoff.BackOff;
@@ -221,5 +223,11 @@ public final class KeyValueTemplate implements KeyValueOperations {
 
     BackOff updateBackOff() {
         return updateBackOff;
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public NatsClock clock() {
+        return connections.getClock();
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.lock;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.kv.BucketEntry;
@@ -11,7 +12,6 @@ import io.nats.client.api.KeyValueWatchOption;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +90,7 @@ final class LockKey {
     /**
      * Retries whenever the key is removed, and once per lease period; returns whether an attempt succeeded in time.
      *
-     * @param start when the waiting began, as of {@link System#nanoTime}
+     * @param start when the waiting began, on the registry's clock
      */
     boolean await(BooleanSupplier attempt, long start, long limitNanos) throws InterruptedException {
         Semaphore freed = new Semaphore(0);
@@ -114,17 +114,18 @@ final class LockKey {
 
     private boolean await(BooleanSupplier attempt, Semaphore freed, long start, long limitNanos)
             throws InterruptedException {
+        NatsClock clock = registry.clock();
         long pause = registry.getLease().toNanos();
         while (true) {
             freed.drainPermits();
             if (attempt.getAsBoolean()) {
                 return true;
             }
-            long left = limitNanos - (System.nanoTime() - start);
+            long left = limitNanos - (clock.nanoTime() - start);
             if (left <= 0) {
                 return false;
             }
-            boolean told = freed.tryAcquire(Math.min(left, pause), TimeUnit.NANOSECONDS);
+            boolean told = clock.awaitUntil(clock.nanoTime() + Math.min(left, pause), freed::tryAcquire);
             log.debug("Trying lock '{}' again, notified that it is free: {}", name, told);
         }
     }

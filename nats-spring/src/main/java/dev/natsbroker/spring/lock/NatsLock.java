@@ -124,9 +124,9 @@ public final class NatsLock implements Lock {
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-        long start = System.nanoTime();
-        long limit = unit.toNanos(time);
-        if (!local.tryLock(limit, TimeUnit.NANOSECONDS)) {
+        long start = registry.clock().nanoTime();
+        long limit = Math.max(0, unit.toNanos(time));
+        if (!registry.clock().awaitUntil(start + limit, local::tryLock)) {
             return false;
         }
         boolean[] interrupted = {false};

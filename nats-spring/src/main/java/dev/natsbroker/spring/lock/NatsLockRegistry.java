@@ -1,27 +1,26 @@
 package dev.natsbroker.spring.lock;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueOperations;
+import dev.natsbroker.spring.kv.KeyValueTemplate;
 import io.nats.client.api.KeyValueConfiguration;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.Assert;
 
 /**
@@ -55,11 +54,12 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
     private final LongSupplier nanoTime;
     private final LockLostListener listener;
     private final String owner = UUID.randomUUID().toString();
-    private final ScheduledExecutorService scheduler;
-    private final ExecutorService workers;
+    private final NatsClock clock;
     private final Map<NatsLock, Lease> held = new ConcurrentHashMap<>();
     private final Map<String, WeakReference<NatsLock>> locks = new ConcurrentHashMap<>();
     private final ReferenceQueue<NatsLock> unused = new ReferenceQueue<>();
+    private volatile @Nullable Future<?> nextRenewal;
+    private volatile boolean isClosed;
 
     /** Creates a registry with the default bucket, which is created on the first acquisition if missing. */
     public NatsLockRegistry(KeyValueOperations keyValue, Duration lease) {
@@ -75,7 +75,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
      * @param listener notified of lost locks
      */
     public NatsLockRegistry(KeyValueOperations keyValue, String bucketName, Duration lease, LockLostListener listener) {
-        this(keyValue, bucketName, lease, listener, System::nanoTime);
+        this(keyValue, bucketName, lease, listener, clockOf(keyValue)::nanoTime);
     }
 
     NatsLockRegistry(
@@ -92,22 +92,23 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
         this.lease = lease;
         this.listener = listener;
         this.nanoTime = nanoTime;
-        this.scheduler = newScheduler();
-        this.workers = Executors.newCachedThreadPool(daemons("nats-lock-renewal-"));
-        long period = lease.toMillis() / 3;
-        scheduler.scheduleWithFixedDelay(this::renewHeld, period, period, TimeUnit.MILLISECONDS);
+        this.clock = clockOf(keyValue);
+        scheduleRenewal();
     }
 
-    private static ScheduledExecutorService newScheduler() {
-        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, daemons("nats-lock-"));
-        scheduler.setRemoveOnCancelPolicy(true);
-        return scheduler;
+    private static NatsClock clockOf(KeyValueOperations keyValue) {
+        return keyValue instanceof KeyValueTemplate template ? template.clock() : NatsClock.system();
     }
 
-    private static CustomizableThreadFactory daemons(String prefix) {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory(prefix);
-        threads.setDaemon(true);
-        return threads;
+    private void scheduleRenewal() {
+        nextRenewal = clock.schedule(this::renewUntilClosed, lease.dividedBy(3));
+    }
+
+    private void renewUntilClosed() {
+        if (!isClosed) {
+            scheduleRenewal();
+            renewHeld();
+        }
     }
 
     /**
@@ -155,6 +156,10 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
         return bucket;
     }
 
+    NatsClock clock() {
+        return clock;
+    }
+
     long nanoTime() {
         return nanoTime.getAsLong();
     }
@@ -186,7 +191,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
 
     /** Renews the held locks, each on its own thread, so that one blocked renewal does not delay the others. */
     void renewHeld() {
-        held.forEach((lock, current) -> workers.execute(() -> renew(lock, current)));
+        held.forEach((lock, current) -> clock.execute("nats-lock-renewal", () -> renew(lock, current)));
     }
 
     private void renew(NatsLock lock, Lease current) {
@@ -206,7 +211,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
 
     @Override
     public void close() {
-        scheduler.shutdownNow();
-        workers.shutdownNow();
+        isClosed = true;
+        Optional.ofNullable(nextRenewal).ifPresent(renewal -> renewal.cancel(false));
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -202,7 +203,7 @@ final class Databases {
         CompletableFuture<Boolean> last = search.get();
         CompletableFuture<Boolean> next = new CompletableFuture<>();
         if (last.isDone() && search.compareAndSet(last, next)) {
-            Threads.start("nats-outbox-tenants", () -> search(next));
+            NatsClock.startFreshThread("nats-outbox-tenants", () -> search(next));
         }
         search.get()
                 .copy()

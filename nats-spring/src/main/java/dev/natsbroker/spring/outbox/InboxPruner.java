@@ -1,14 +1,12 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Deletes the old rows of an inbox at the start and then each minute, on a thread of its own. Started and stopped by one thread at a time.
@@ -20,9 +18,11 @@ public final class InboxPruner implements SmartLifecycle {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
+    private record Run(CountDownLatch stopped, CountDownLatch ended) {}
+
     private final JdbcInbox inbox;
     private final Duration retention;
-    private volatile @Nullable ScheduledExecutorService scheduler;
+    private volatile @Nullable Run run;
 
     /**
      * Creates a pruner that is not started.
@@ -40,17 +40,24 @@ public final class InboxPruner implements SmartLifecycle {
 
     @Override
     public void start() {
-        if (scheduler == null) {
-            CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-inbox-pruner-");
-            threads.setDaemon(true);
-            ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
-            scheduler = started;
-            started.scheduleWithFixedDelay(this::prune, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        if (run == null) {
+            Run started = new Run(new CountDownLatch(1), new CountDownLatch(1));
+            run = started;
+            NatsClock.startFreshThread("nats-inbox-pruner", () -> pruneDuring(started));
         }
     }
 
-    private void prune() {
-        inbox.databases().forEach(this::prune);
+    private void pruneDuring(Run current) {
+        NatsClock clock = inbox.clock();
+        try {
+            do {
+                inbox.databases().forEach(this::prune);
+            } while (!clock.awaitUntil(clock.deadlineAfter(INTERVAL), current.stopped::await));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            current.ended.countDown();
+        }
     }
 
     private void prune(String database, Tables tables) {
@@ -70,14 +77,14 @@ public final class InboxPruner implements SmartLifecycle {
 
     @Override
     public void stop() {
-        ScheduledExecutorService stopping = scheduler;
+        Run stopping = run;
         if (stopping == null) {
             return;
         }
-        scheduler = null;
-        stopping.shutdown();
+        run = null;
+        stopping.stopped.countDown();
         try {
-            stopping.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            inbox.clock().awaitUntil(inbox.clock().deadlineAfter(STOP_TIMEOUT), stopping.ended::await);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -85,6 +92,6 @@ public final class InboxPruner implements SmartLifecycle {
 
     @Override
     public boolean isRunning() {
-        return scheduler != null;
+        return run != null;
     }
 }

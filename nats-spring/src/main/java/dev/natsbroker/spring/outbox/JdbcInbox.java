@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.transaction.Inbox;
 import dev.natsbroker.spring.transaction.JoiningInbox;
 import io.nats.client.Message;
@@ -89,6 +90,10 @@ public final class JdbcInbox implements Inbox {
 
     private static long number(JdbcTemplate jdbc, String query) {
         return Objects.requireNonNullElse(jdbc.queryForObject(query, Long.class), 0L);
+    }
+
+    NatsClock clock() {
+        return outbox.connections().getClock();
     }
 
     /** The tables of each tenant, by its name. */

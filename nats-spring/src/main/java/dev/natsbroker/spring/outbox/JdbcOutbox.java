@@ -144,7 +144,7 @@ public final class JdbcOutbox implements Outbox {
     }
 
     private OutboxRows rowsOf(Tables tables) {
-        return rows.computeIfAbsent(tables, OutboxRows::new);
+        return rows.computeIfAbsent(tables, absent -> new OutboxRows(absent, connections.getClock()));
     }
 
     /** Lets go of a database that is no longer relayed. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,16 +31,18 @@ final class LateRows {
     private final Tables tables;
     private final OutboxTable table;
     private final Wakeup relay;
+    private final NatsClock clock;
     private final Wakeup writer = new Wakeup();
     private final Queue<Waiting> rows = new ConcurrentLinkedQueue<>();
     private final Lock lock = new ReentrantLock();
     private final Condition emptied = lock.newCondition();
     private long bytes;
 
-    LateRows(Tables tables, OutboxTable table, Wakeup relay) {
+    LateRows(Tables tables, OutboxTable table, Wakeup relay, NatsClock clock) {
         this.tables = tables;
         this.table = table;
         this.relay = relay;
+        this.clock = clock;
     }
 
     private static long sizeOf(NewRow row) {
@@ -56,9 +59,9 @@ final class LateRows {
                                 + " bytes already wait in memory. Publish before the commit",
                         null);
             }
-            rows.add(new Waiting(row, System.nanoTime()));
+            rows.add(new Waiting(row, clock.nanoTime()));
             if (bytes == 0) {
-                Threads.start("nats-outbox-writer", this::writeAll);
+                NatsClock.startFreshThread("nats-outbox-writer", this::writeAll);
             }
             bytes += sizeOf(row);
         } finally {
@@ -73,8 +76,7 @@ final class LateRows {
     Rows count() {
         Waiting oldest = rows.peek();
         return new Rows(
-                rows.size(),
-                oldest == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - oldest.sinceNanos()));
+                rows.size(), oldest == null ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - oldest.sinceNanos()));
     }
 
     private void writeAll() {
@@ -85,7 +87,7 @@ final class LateRows {
                     return;
                 }
                 if (written == 0) {
-                    writer.await(BETWEEN_ATTEMPTS);
+                    writer.await(clock, BETWEEN_ATTEMPTS);
                 }
             }
         } catch (InterruptedException e) {
@@ -138,14 +140,11 @@ final class LateRows {
     }
 
     /** Waits until all are written, and otherwise says which the end of the process would lose. */
-    void awaitWritten(Duration limit) throws InterruptedException {
+    void awaitWritten(long deadline) throws InterruptedException {
         writer.signal();
         lock.lock();
         try {
-            long left = limit.toNanos();
-            while (bytes > 0 && left > 0) {
-                left = emptied.awaitNanos(left);
-            }
+            clock.awaitUntil(deadline, (left, unit) -> bytes == 0 || (emptied.await(left, unit) && bytes == 0));
         } finally {
             lock.unlock();
         }

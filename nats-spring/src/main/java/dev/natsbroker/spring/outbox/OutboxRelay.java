@@ -40,7 +40,8 @@ public final class OutboxRelay implements SmartLifecycle {
     private RelayLoop loopOf(OutboxRows rows) {
         return new RelayLoop(
                 rows.table(),
-                new RelayLease(rows.tables(), settings.lease(), System::nanoTime),
+                new RelayLease(
+                        rows.tables(), settings.lease(), outbox.connections().getClock()::nanoTime),
                 outbox.connections(),
                 rows.wakeup(),
                 settings,

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,10 +19,10 @@ public final class OutboxRows {
     private final Wakeup wakeup = new Wakeup();
     private final LateRows late;
 
-    OutboxRows(Tables tables) {
+    OutboxRows(Tables tables, NatsClock clock) {
         this.tables = tables;
         this.table = new OutboxTable(tables);
-        this.late = new LateRows(tables, table, wakeup);
+        this.late = new LateRows(tables, table, wakeup, clock);
     }
 
     /** Counts the rows. Those that this instance has yet to write count as waiting. */

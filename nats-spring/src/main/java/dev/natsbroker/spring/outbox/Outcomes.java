@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,15 +24,18 @@ final class Outcomes {
 
     private final OutboxTable table;
     private final Wakeup wakeup;
+    private final NatsClock clock;
     private final Queue<OfKey> unwritten = new ConcurrentLinkedQueue<>();
     /** By the hashes of their keys. */
     private final Map<Long, CompletableFuture<Void>> late = new HashMap<>();
 
-    private long nextWarning = System.nanoTime();
+    private long nextWarning;
 
-    Outcomes(OutboxTable table, Wakeup wakeup) {
+    Outcomes(OutboxTable table, Wakeup wakeup, NatsClock clock) {
         this.table = table;
         this.wakeup = wakeup;
+        this.clock = clock;
+        this.nextWarning = clock.nanoTime();
     }
 
     void add(long keyHash, Outcome outcome) {
@@ -52,11 +55,10 @@ final class Outcomes {
         return late.containsKey(keyHash);
     }
 
-    void awaitLate(Duration limit) {
-        CompletableFuture.allOf(late.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> true)
-                .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+    void awaitLate(Duration limit) throws InterruptedException {
+        clock.awaitDone(
+                clock.deadlineAfter(limit),
+                CompletableFuture.allOf(late.values().toArray(CompletableFuture<?>[]::new)));
     }
 
     void write() {
@@ -88,10 +90,10 @@ final class Outcomes {
     }
 
     private void logFailed(List<Outcome.Failed> failed) {
-        if (failed.isEmpty() || System.nanoTime() - nextWarning < 0) {
+        if (failed.isEmpty() || clock.nanoTime() - nextWarning < 0) {
             return;
         }
-        nextWarning = System.nanoTime() + BETWEEN_WARNINGS.toNanos();
+        nextWarning = clock.nanoTime() + BETWEEN_WARNINGS.toNanos();
         Outcome.Failed first = failed.get(0);
         log.warn(
                 "{} rows of the outbox will be tried again, the first of them row {} to '{}': {}",

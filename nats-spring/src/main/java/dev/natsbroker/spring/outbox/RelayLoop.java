@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.Producer;
 import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -27,6 +28,7 @@ final class RelayLoop implements Runnable {
     private final OutboxTable table;
     private final RelayLease lease;
     private final NatsConnectionFactory connections;
+    private final NatsClock clock;
     private final Wakeup wakeup;
     private final RelaySettings settings;
     private final TraceScope traces;
@@ -47,12 +49,13 @@ final class RelayLoop implements Runnable {
         this.table = table;
         this.lease = lease;
         this.connections = connections;
+        this.clock = connections.getClock();
         this.wakeup = wakeup;
         this.settings = settings;
         this.traces = traces;
-        this.outcomes = new Outcomes(table, wakeup);
-        this.poller = new Poller(table.tables(), lease, settings.pollInterval(), System::nanoTime);
-        this.planner = new Planner(settings.pollInterval(), System::nanoTime);
+        this.outcomes = new Outcomes(table, wakeup, clock);
+        this.poller = new Poller(table.tables(), lease, settings.pollInterval(), clock::nanoTime);
+        this.planner = new Planner(settings.pollInterval(), clock::nanoTime);
         this.backlogs = new Backlogs(table, poller::scopeOfBatches, key -> outcomes.isLate(key) || poller.isHeld(key));
     }
 
@@ -62,7 +65,7 @@ final class RelayLoop implements Runnable {
             while (!isStopped) {
                 relay();
                 if (!isStopped) {
-                    wakeup.await(planner.untilNextPoll());
+                    wakeup.await(clock, planner.untilNextPoll());
                 }
             }
             finish();
@@ -101,7 +104,7 @@ final class RelayLoop implements Runnable {
     private boolean step() throws InterruptedException {
         Collection<Wakeup.OwnRow> own = planner.prepare(wakeup);
         outcomes.write();
-        long polledAt = System.nanoTime();
+        long polledAt = clock.nanoTime();
         Poll poll = poller.poll(own);
         Planner.Plan plan = planner.plan(poll);
         if (plan instanceof Planner.SendAll all) {
@@ -123,7 +126,7 @@ final class RelayLoop implements Runnable {
             return false;
         }
         BooleanSupplier areCurrent =
-                () -> System.nanoTime() - polledAt < settings.lease().toNanos();
+                () -> clock.nanoTime() - polledAt < settings.lease().toNanos();
         boolean isFinished = publish(rows, areCurrent).isEmpty();
         if (!isFinished) {
             planner.wantAnyRow();
@@ -141,7 +144,7 @@ final class RelayLoop implements Runnable {
             if (!acquireLease()) {
                 return false;
             }
-            Thread.sleep(AFTER_TAKEOVER.toMillis());
+            clock.sleep(AFTER_TAKEOVER);
         }
         Pass pass = pass();
         while (pass == Pass.WORKED && !isStopped) {
@@ -211,14 +214,14 @@ final class RelayLoop implements Runnable {
 
     private void leaveToHolder() throws InterruptedException {
         planner.leaveToHolder();
-        Thread.sleep(AFTER_REFUSAL.toMillis());
+        clock.sleep(AFTER_REFUSAL);
     }
 
     private List<Round.Unfinished> publish(List<OutboxRow> rows, BooleanSupplier areCurrent)
             throws InterruptedException {
         Producer producer = Producers.of(connections.getConnection(), connections.getJetStreamOptions());
         RowPublisher publisher = new RowPublisher(producer, settings.publishTimeout(), traces);
-        return new Round(rows, publisher, outcomes, areCurrent).run();
+        return new Round(rows, publisher, outcomes, areCurrent).run(clock);
     }
 
     /** Publishes one more batch, for the application's last commits, and leaves the rest to another instance or the next start. */

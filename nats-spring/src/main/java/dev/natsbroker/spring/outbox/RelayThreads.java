@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -18,9 +19,15 @@ final class RelayThreads {
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    private record Running(String name, RelayLoop loop, Thread thread) {}
+    private record Running(String name, RelayLoop loop, Thread thread) {
+        boolean awaitEnd(long time, TimeUnit unit) throws InterruptedException {
+            unit.timedJoin(thread, time);
+            return !thread.isAlive();
+        }
+    }
 
     private final JdbcOutbox outbox;
+    private final NatsClock clock;
     private final Function<OutboxRows, RelayLoop> loops;
     private final Duration interval;
     private final Map<OutboxRows, Running> running = new ConcurrentHashMap<>();
@@ -29,6 +36,7 @@ final class RelayThreads {
 
     RelayThreads(JdbcOutbox outbox, Function<OutboxRows, RelayLoop> loops, Duration interval) {
         this.outbox = outbox;
+        this.clock = outbox.connections().getClock();
         this.loops = loops;
         this.interval = interval;
     }
@@ -36,7 +44,7 @@ final class RelayThreads {
     void start() {
         matchDatabases();
         if (outbox.database().databases().hasTenants()) {
-            Threads.start("nats-outbox-tenants", this::followTenants);
+            NatsClock.startFreshThread("nats-outbox-tenants", this::followTenants);
         }
     }
 
@@ -54,7 +62,7 @@ final class RelayThreads {
                     isFailing = true;
                 }
                 matchDatabases();
-            } while (!stopped.await(interval.toNanos(), TimeUnit.NANOSECONDS));
+            } while (!clock.awaitUntil(clock.deadlineAfter(interval), stopped::await));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -76,7 +84,7 @@ final class RelayThreads {
     private Running started(String name, OutboxRows rows) {
         RelayLoop loop = loops.apply(rows);
         String thread = name.equals(Databases.DEFAULT) ? "nats-outbox-relay" : "nats-outbox-relay-" + name;
-        return new Running(name, loop, Threads.start(thread, loop));
+        return new Running(name, loop, NatsClock.startFreshThread(thread, loop));
     }
 
     private void stopAllBut(Set<OutboxRows> kept) {
@@ -106,9 +114,9 @@ final class RelayThreads {
         try {
             awaitLateRows();
             running.values().forEach(relay -> relay.loop().stop());
-            long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+            long deadline = clock.deadlineAfter(STOP_TIMEOUT);
             for (Running relay : running.values()) {
-                TimeUnit.NANOSECONDS.timedJoin(relay.thread(), deadline - System.nanoTime());
+                clock.awaitUntil(deadline, relay::awaitEnd);
             }
         } catch (InterruptedException e) {
             running.values().forEach(relay -> relay.loop().stop());
@@ -120,9 +128,9 @@ final class RelayThreads {
     }
 
     private void awaitLateRows() throws InterruptedException {
-        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        long deadline = clock.deadlineAfter(STOP_TIMEOUT);
         for (OutboxRows rows : outbox.databases().values()) {
-            rows.late().awaitWritten(Duration.ofNanos(deadline - System.nanoTime()));
+            rows.late().awaitWritten(deadline);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.KeyChain;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,7 +25,7 @@ import java.util.function.BooleanSupplier;
 final class Round {
     /** After this time no key continues, so that one that needs a round trip for each row does not delay the next batch for long. */
     private static final Duration SENDING = Duration.ofSeconds(1);
-    /** The round ends after this time without a response. Those that come later still count, and until then only their keys wait. */
+    /** The round ends after this time, which is the network's and so real, without a response. Those that come later still count, and until then only their keys wait. */
     private static final Duration SILENCE = Duration.ofMillis(150);
 
     /**
@@ -63,9 +64,9 @@ final class Round {
         }
     }
 
-    List<Unfinished> run() throws InterruptedException {
+    List<Unfinished> run(NatsClock clock) throws InterruptedException {
         keys.values().forEach(this::send);
-        long start = System.nanoTime();
+        long start = clock.nanoTime();
         while (inFlight > 0) {
             Attempt attempt = answered.poll(SILENCE.toNanos(), TimeUnit.NANOSECONDS);
             if (attempt == null) {
@@ -81,7 +82,7 @@ final class Round {
             } else {
                 key.hasFailed = true;
             }
-            if (key.hasFailed || System.nanoTime() - start >= SENDING.toNanos()) {
+            if (key.hasFailed || clock.nanoTime() - start >= SENDING.toNanos()) {
                 key.unsent.clear();
             } else if (key.inFlight.isEmpty()) {
                 send(key);

@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tells the relay that there may be work. Signals that arrive while it is busy count as one. Thread-safe. */
@@ -40,8 +40,8 @@ final class Wakeup {
         }
     }
 
-    void await(Duration limit) throws InterruptedException {
-        signal.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
+    void await(NatsClock clock, Duration limit) throws InterruptedException {
+        clock.awaitUntil(clock.deadlineAfter(limit), (left, unit) -> signal.poll(left, unit) != null);
     }
 
     /** Forgets the signals so far, because the caller is about to act on them. */

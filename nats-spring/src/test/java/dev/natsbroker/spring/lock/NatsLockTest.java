@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.FixedConnectionFactory;
+import dev.natsbroker.spring.ManualScheduler;
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.bucket.InvalidNameException;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
@@ -25,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -365,15 +367,20 @@ class NatsLockTest {
     }
 
     @Test
-    @Tag("full")
     void shouldRenewByItself() {
         // given
+        ManualScheduler time = new ManualScheduler();
         NatsLockRegistry registry = new NatsLockRegistry(
-                keyValue, "locks", Duration.ofSeconds(3), (name, token) -> lost.add(name), nats.clock()::nanoTime);
+                new KeyValueTemplate(
+                        new FixedConnectionFactory(nats.client(), NatsClock.of(time)), new PayloadConverters()),
+                Duration.ofHours(3));
         registries.add(registry);
         NatsLock lock = registry.obtain("automatic");
         lock.lock();
         long token = lock.fencingToken();
+
+        // when
+        time.advance(Duration.ofHours(1));
 
         // then
         await().until(() -> bucket().getEntry("automatic").revision() > token);

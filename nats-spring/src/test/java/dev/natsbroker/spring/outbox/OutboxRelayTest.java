@@ -7,7 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.spring.FixedConnectionFactory;
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.ManualScheduler;
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.observation.SendContext;
 import dev.natsbroker.spring.observation.SendObservations;
@@ -19,6 +22,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.StorageType;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -114,6 +118,37 @@ class OutboxRelayTest extends OutboxFixture {
     }
 
     @Test
+    void shouldPollAndPruneByTheClockOfItsConnection() {
+        // given
+        ManualScheduler time = new ManualScheduler();
+        JdbcOutbox timed = new JdbcOutbox(
+                database,
+                new FixedConnectionFactory(connections.getConnection(), NatsClock.of(time)),
+                SendObservations.NONE);
+        JdbcInbox inbox = new JdbcInbox(timed);
+        InboxPruner pruner = new InboxPruner(inbox, Duration.ofDays(1));
+        startRelay(timed, new RelaySettings(NEVER, NEVER.multipliedBy(1000), LIMIT));
+        pruner.start();
+
+        try {
+            for (int round = 0; round < 3; round++) {
+                // when
+                publisher.publish("out.a", "of another instance");
+                operator.update(
+                        "INSERT INTO nats_inbox VALUES (?, '', '', DATE '2000-01-01')", (Object) Columns.digest("old"));
+
+                // then
+                await().until(() -> {
+                    time.advance(NEVER);
+                    return outbox.backlog().waiting().count() + inbox.rows().count() == 0;
+                });
+            }
+        } finally {
+            pruner.stop();
+        }
+    }
+
+    @Test
     void shouldBoundABatchInBytes() {
         List<OutboxTable.Entry> entries = IntStream.range(0, 20)
                 .mapToObj(i -> new OutboxTable.Entry(i, i, Batch.MAX_BYTES / 2, false))
@@ -129,7 +164,7 @@ class OutboxRelayTest extends OutboxFixture {
         publisher.publish("out.a", "1");
         publisher.publish("out.a", "2");
         OutboxTable table = new OutboxTable(database.tables());
-        Outcomes outcomes = new Outcomes(table, new Wakeup());
+        Outcomes outcomes = new Outcomes(table, new Wakeup(), NatsClock.system());
         AtomicInteger checks = new AtomicInteger();
 
         // when
@@ -138,7 +173,7 @@ class OutboxRelayTest extends OutboxFixture {
                         new RowPublisher(Producers.of(connections.getConnection()), LIMIT, TraceScope.NONE),
                         outcomes,
                         () -> checks.getAndIncrement() == 0)
-                .run();
+                .run(NatsClock.system());
         outcomes.awaitLate(LIMIT);
 
         // then
