@@ -232,6 +232,7 @@
             <sourceFileExcludes>
               <sourceFileExclude>dev/natsbroker/spring/avro/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/outbox/table/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/partition/*.java</sourceFileExclude>
             </sourceFileExcludes>
           </configuration>

@@ -2,7 +2,7 @@ package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.outbox.TableNames;
-import dev.natsbroker.spring.outbox.TableScript;
+import dev.natsbroker.spring.outbox.table.TableScript;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
@@ -74,7 +74,7 @@ final class OutboxMigrations {
 
         @Override
         public Integer getChecksum() {
-            return TableScript.checksum(names);
+            return TableScript.checksum(names.lookup());
         }
 
         @Override
@@ -84,7 +84,7 @@ final class OutboxMigrations {
 
         @Override
         public void migrate(Context context) throws SQLException {
-            new TableScript(context.getConnection(), names).run();
+            new TableScript(context.getConnection(), names.lookup()).run();
         }
     }
 
@@ -121,7 +121,9 @@ final class OutboxMigrations {
             if (DATABASES.contains(liquibase.getDatabase().getShortName())
                     && liquibase.getDatabase().getConnection() instanceof JdbcConnection connection) {
                 try {
-                    new TableScript(connection.getUnderlyingConnection(), names.getObject())
+                    new TableScript(
+                                    connection.getUnderlyingConnection(),
+                                    names.getObject().lookup())
                             .changelogParameters()
                             .forEach(liquibase::setChangeLogParameter);
                 } catch (SQLException e) {

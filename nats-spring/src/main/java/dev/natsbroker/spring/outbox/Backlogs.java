@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.outbox.OutboxTable.Entry;
+import dev.natsbroker.spring.outbox.table.Scope;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalLong;

@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.outbox.table.Columns;
+import dev.natsbroker.spring.outbox.table.Tables;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactory;
 import java.time.Duration;

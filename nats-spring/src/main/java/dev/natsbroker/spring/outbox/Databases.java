@@ -2,6 +2,8 @@ package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.outbox.table.Location;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

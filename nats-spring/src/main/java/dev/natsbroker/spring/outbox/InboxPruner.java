@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,10 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.outbox.table.Dialect;
+import dev.natsbroker.spring.outbox.table.InboxRows;
+import dev.natsbroker.spring.outbox.table.Joined;
+import dev.natsbroker.spring.outbox.table.Tables;
 import dev.natsbroker.spring.transaction.Inbox;
 import dev.natsbroker.spring.transaction.JoiningInbox;
 import io.nats.client.Message;

@@ -4,6 +4,8 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.Tables;
 import dev.natsbroker.spring.transaction.DeferredMessages;
 import dev.natsbroker.spring.transaction.MessageLimits;
 import dev.natsbroker.spring.transaction.Outbox;

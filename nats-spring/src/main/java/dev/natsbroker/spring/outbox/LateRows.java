@@ -2,6 +2,8 @@ package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.outbox.table.Joined;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -52,7 +54,7 @@ public final class OutboxDatabase {
         this.transactionManager = transactionManager;
         this.joining = new JdbcTemplate(this.dataSource);
         this.names = names;
-        this.tables = new Tables(this.dataSource, names);
+        this.tables = new Tables(this.dataSource, names.lookup());
         this.databases = new Databases(this.dataSource, tables);
         this.transactions = new Transactions(this.dataSource);
         transactions.follow(transactionManager);

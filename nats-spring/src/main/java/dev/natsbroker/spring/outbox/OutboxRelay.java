@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
+import dev.natsbroker.spring.outbox.table.RelayLease;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 

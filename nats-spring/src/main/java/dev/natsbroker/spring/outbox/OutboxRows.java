@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.table.Dialect;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;

@@ -1,5 +1,11 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.table.Columns;
+import dev.natsbroker.spring.outbox.table.Dialect;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
+import dev.natsbroker.spring.outbox.table.Scope;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

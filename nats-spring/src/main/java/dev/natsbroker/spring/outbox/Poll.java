@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.table.OutboxRow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,13 @@
 package dev.natsbroker.spring.outbox;
 
-import dev.natsbroker.spring.outbox.LowWaterMark.Reading;
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
+import dev.natsbroker.spring.outbox.table.Dialect;
+import dev.natsbroker.spring.outbox.table.LowWaterMark;
+import dev.natsbroker.spring.outbox.table.LowWaterMark.Reading;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
+import dev.natsbroker.spring.outbox.table.RelayLease;
+import dev.natsbroker.spring.outbox.table.Scope;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;

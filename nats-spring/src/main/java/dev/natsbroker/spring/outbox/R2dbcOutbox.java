@@ -5,6 +5,8 @@ import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.R2dbcTransactions.Insert;
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.Tables;
 import dev.natsbroker.spring.transaction.MessageLimits;
 import dev.natsbroker.spring.transaction.ReactiveOutbox;
 import io.micrometer.observation.Observation;

@@ -8,6 +8,8 @@ import dev.natsbroker.spring.client.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.PublishOutcome;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.outbox.table.Columns;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

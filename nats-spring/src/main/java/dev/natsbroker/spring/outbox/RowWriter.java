@@ -2,6 +2,9 @@ package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
+import dev.natsbroker.spring.outbox.table.Joined;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;

@@ -1,7 +1,9 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.table.TableLookup;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record TableNames(@Nullable String schema, String prefix, List<String> fallbackSchemas) {
     private static final Pattern SCHEMA = Pattern.compile("[\\p{L}\\p{N}_$-]{1,63}");
-    /** With {@code outbox_lease} it has to fit into the 63 characters of PostgreSQL. */
-    private static final Pattern PREFIX = Pattern.compile("([A-Za-z_][A-Za-z0-9_]{0,50})?");
 
     /** The prefix {@code nats_}, in the connection's default schema. */
     public static final TableNames DEFAULT = new TableNames(null, "nats_");
@@ -28,7 +28,7 @@ public record TableNames(@Nullable String schema, String prefix, List<String> fa
             throw new IllegalArgumentException("The outbox's schema is '" + schema
                     + "', but must be 1 to 63 letters, digits, '_', '$' or '-', without quotes");
         }
-        if (!isPrefix(prefix)) {
+        if (!TableLookup.isPrefix(prefix)) {
             throw new IllegalArgumentException("The outbox's table prefix is '" + prefix
                     + "', but must be up to 51 ASCII letters, digits or '_', and not begin with a digit");
         }
@@ -40,7 +40,9 @@ public record TableNames(@Nullable String schema, String prefix, List<String> fa
         this(schema, prefix, List.of());
     }
 
-    static boolean isPrefix(String text) {
-        return PREFIX.matcher(text).matches();
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public TableLookup lookup() {
+        return new TableLookup(schema, prefix, fallbackSchemas);
     }
 }

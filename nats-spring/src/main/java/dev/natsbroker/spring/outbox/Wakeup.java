@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

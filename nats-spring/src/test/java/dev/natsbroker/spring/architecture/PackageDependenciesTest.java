@@ -134,8 +134,8 @@ class PackageDependenciesTest {
 
     @Test
     void shouldUseTransactionsOnlyForTransactionBoundPublishing() {
-        onlyIn("org.springframework.transaction..", "transaction", "outbox");
-        onlyIn("org.springframework.jdbc..", "outbox");
+        onlyIn("org.springframework.transaction..", "transaction", "outbox", "outbox.table");
+        onlyIn("org.springframework.jdbc..", "outbox", "outbox.table");
         onlyIn("org.springframework.r2dbc..", "outbox.R2dbcOutbox", "outbox.R2dbcTransactions", "outbox.DatabaseProbe");
     }
 

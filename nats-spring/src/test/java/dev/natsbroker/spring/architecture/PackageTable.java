@@ -31,7 +31,8 @@ final class PackageTable {
         row("lock", "bucket", "core", "kv");
         row("session", "bucket", "kv");
         row("transaction", "core", "support", "support.converter");
-        row("outbox", "transaction", "core", "observation", "support");
+        row("outbox.table", "transaction", "core", "support");
+        row("outbox", "outbox.table", "transaction", "core", "observation", "support");
         row("reactive", "core", "kv", "object", "support", "support.converter");
         row("topology", "core");
         row("listener.method", "core", "support", "support.converter");

@@ -2,6 +2,8 @@ package dev.natsbroker.spring.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.outbox.table.RelayLease;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +22,7 @@ class H2OutboxTest extends OutboxContract {
     @ValueSource(strings = {"DATABASE_TO_UPPER=FALSE", "MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE", "MODE=MySQL"})
     void shouldFindAndPollItsTablesInAnyMode(String mode) {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;" + mode;
-        Tables tables = new Tables(new DriverManagerDataSource(url), new TableNames("Shop", "My_"));
+        Tables tables = new Tables(new DriverManagerDataSource(url), new TableNames("Shop", "My_").lookup());
 
         tables.create();
         tables.require();

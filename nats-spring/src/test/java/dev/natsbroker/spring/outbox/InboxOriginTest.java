@@ -8,6 +8,7 @@ import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.ListenerContext;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.outbox.table.Columns;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.impl.Headers;

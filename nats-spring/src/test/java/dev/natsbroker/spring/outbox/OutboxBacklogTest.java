@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.outbox.table.RelayLease;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import java.util.List;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.outbox.table.RelayLease;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.impl.Headers;

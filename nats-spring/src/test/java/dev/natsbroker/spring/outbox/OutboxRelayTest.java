@@ -14,6 +14,8 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.observation.SendContext;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.outbox.table.Columns;
+import dev.natsbroker.spring.outbox.table.RelayLease;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;
 import io.micrometer.observation.Observation;

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,6 +2,9 @@ package dev.natsbroker.spring.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.outbox.table.RelayLease;
+import dev.natsbroker.spring.outbox.table.Scope;
+import dev.natsbroker.spring.outbox.table.Tables;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.outbox.table.Dialect;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.RelayLease;
+import dev.natsbroker.spring.outbox.table.Tables;
 import dev.natsbroker.spring.transaction.DeferredMessages;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;
 import java.sql.Connection;

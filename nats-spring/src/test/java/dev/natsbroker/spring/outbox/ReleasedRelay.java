@@ -1,5 +1,9 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.outbox.table.Columns;
+import dev.natsbroker.spring.outbox.table.Dialect;
+import dev.natsbroker.spring.outbox.table.NewRow;
+import dev.natsbroker.spring.outbox.table.OutboxRow;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
 import java.io.IOException;

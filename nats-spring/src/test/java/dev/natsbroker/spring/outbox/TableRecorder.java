@@ -3,6 +3,7 @@ package dev.natsbroker.spring.outbox;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.outbox.table.Dialect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Blob;

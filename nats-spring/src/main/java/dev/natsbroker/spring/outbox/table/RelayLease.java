@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.time.Duration;
 import java.util.UUID;
@@ -10,7 +10,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  *
  * <p>Design note: a row lock would occupy a connection of the pool while the relay waits for a server, and a process that hangs would keep it.
  */
-final class RelayLease {
+public final class RelayLease {
     private final Tables tables;
     private final Duration duration;
     private final LongSupplier nanoTime;
@@ -20,14 +20,14 @@ final class RelayLease {
     /** Read before the statement, so that the lease ends here no later than in the database. */
     private long renewedAt;
 
-    RelayLease(Tables tables, Duration duration, LongSupplier nanoTime) {
+    public RelayLease(Tables tables, Duration duration, LongSupplier nanoTime) {
         this.tables = tables;
         this.duration = duration;
         this.nanoTime = nanoTime;
     }
 
     /** Takes or renews the lease; returns false if another relay has it. */
-    boolean acquire() {
+    public boolean acquire() {
         long now = nanoTime.getAsLong();
         if (!isHeld || now - renewedAt > duration.toNanos() / 3) {
             isHeld = tables.autoCommit(jdbc -> take(jdbc) || create(jdbc));
@@ -52,23 +52,23 @@ final class RelayLease {
     }
 
     /** False after a pause in which another relay may have taken over. */
-    boolean isValid() {
+    public boolean isValid() {
         return isHeld && nanoTime.getAsLong() - renewedAt < duration.toNanos();
     }
 
     /** Whether this relay has taken the lease and not released it, even if it has expired. */
-    boolean isHeld() {
+    public boolean isHeld() {
         return isHeld;
     }
 
     /** The condition that another relay has the lease. */
-    String isTakenSql() {
+    public String isTakenSql() {
         return "EXISTS (SELECT 1 FROM " + tables.lease() + " l WHERE l.id = 1 AND holder <> '" + owner
                 + "' AND expires_at >= " + tables.dialect().now() + ")";
     }
 
     /** Gives the lease up; returns false if it was not held. */
-    boolean release() {
+    public boolean release() {
         if (!isHeld) {
             return false;
         }

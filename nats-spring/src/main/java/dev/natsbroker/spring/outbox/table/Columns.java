@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
@@ -6,13 +6,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** The formats of columns. Rows outlive the release that wrote them, so these must not change. */
-final class Columns {
+public final class Columns {
     private static final int LABEL_LENGTH = 255;
 
     private Columns() {}
 
     /** Identifies a text of any length, regardless of the database's collation. */
-    static byte[] digest(String text) {
+    public static byte[] digest(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
@@ -21,7 +21,7 @@ final class Columns {
     }
 
     /** As much of a text as an operator needs, in a form that every database stores. */
-    static String label(String text) {
+    public static String label(String text) {
         return text.substring(0, Math.min(text.length(), LABEL_LENGTH)).replace('\0', ' ');
     }
 
@@ -33,7 +33,7 @@ final class Columns {
         return text.toString();
     }
 
-    static Headers headers(String text) {
+    public static Headers headers(String text) {
         Headers headers = new Headers();
         text.lines().forEach(line -> {
             int colon = line.indexOf(':');

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import io.nats.client.Message;
 import java.nio.ByteBuffer;
@@ -6,9 +6,9 @@ import java.util.Objects;
 
 /** The values of a row that is yet to be inserted. Two keys with the same hash would merely share one order. */
 @SuppressWarnings("ArrayRecordComponent") // only carries the array, never compared
-record NewRow(long keyHash, String key, String subject, String headers, byte[] payload) {
+public record NewRow(long keyHash, String key, String subject, String headers, byte[] payload) {
 
-    static NewRow of(String key, Message message) {
+    public static NewRow of(String key, Message message) {
         return new NewRow(
                 ByteBuffer.wrap(Columns.digest(key)).getLong(),
                 Columns.label(key),
@@ -17,7 +17,7 @@ record NewRow(long keyHash, String key, String subject, String headers, byte[] p
                 message.getData());
     }
 
-    int bytes() {
+    public int bytes() {
         return headers.length() + payload.length;
     }
 }

@@ -1,18 +1,18 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import dev.natsbroker.spring.NatsException;
 import java.util.List;
 import java.util.Locale;
 
 /** The SQL that differs between databases. All times are the database's, so the clocks of the instances need not agree. */
-enum Dialect {
+public enum Dialect {
     POSTGRESQL,
     MYSQL,
     H2;
 
-    static final String RESOURCES = "dev/natsbroker/spring/outbox/";
+    public static final String RESOURCES = "dev/natsbroker/spring/outbox/";
 
-    static Dialect of(String product) {
+    public static Dialect of(String product) {
         return switch (product) {
             case "PostgreSQL" -> POSTGRESQL;
             case "MySQL", "MariaDB" -> MYSQL;
@@ -25,15 +25,15 @@ enum Dialect {
     }
 
     /** The folder on the class path that has the schema. */
-    String location() {
+    public String location() {
         return RESOURCES + name().toLowerCase(Locale.ROOT);
     }
 
-    String script() {
+    public String script() {
         return location() + "/R__nats_outbox.sql";
     }
 
-    String now() {
+    public String now() {
         return switch (this) {
             case POSTGRESQL -> "statement_timestamp()";
             case MYSQL -> "UTC_TIMESTAMP(3)";
@@ -42,7 +42,7 @@ enum Dialect {
     }
 
     /** The time after as many milliseconds as one parameter says. */
-    String nowPlusMillis() {
+    public String nowPlusMillis() {
         return switch (this) {
             case POSTGRESQL -> now() + " + ? * INTERVAL '1 millisecond'";
             case MYSQL -> "TIMESTAMPADD(MICROSECOND, ? * 1000, " + now() + ")";
@@ -50,7 +50,7 @@ enum Dialect {
         };
     }
 
-    String millisSince(String time) {
+    public String millisSince(String time) {
         return switch (this) {
             case POSTGRESQL -> "CAST(EXTRACT(EPOCH FROM " + now() + " - " + time + ") * 1000 AS BIGINT)";
             case MYSQL -> "TIMESTAMPDIFF(MICROSECOND, " + time + ", " + now() + ") DIV 1000";
@@ -59,7 +59,7 @@ enum Dialect {
     }
 
     /** The condition that the id is one of these literals or parameter markers. */
-    static String whereIdIn(List<String> ids) {
+    public static String whereIdIn(List<String> ids) {
         return " WHERE id IN (" + String.join(",", ids) + ")";
     }
 
@@ -67,7 +67,7 @@ enum Dialect {
      * Deletes rows by their ids. For a list, MariaDB may scan the table despite any hint, and then waits for the rows of open transactions
      * and locks the gaps between them; the join makes it look up each id.
      */
-    String deleteByIds(String table, List<String> ids) {
+    public String deleteByIds(String table, List<String> ids) {
         return this == MYSQL
                 ? "DELETE t FROM (SELECT " + String.join(" AS id UNION ALL SELECT ", ids) + " AS id) ids STRAIGHT_JOIN "
                         + table + " t FORCE INDEX (PRIMARY) ON t.id = ids.id"
@@ -78,7 +78,7 @@ enum Dialect {
      * An outer join with the first rows that meet a condition, as {@code r}; with each row come the earlier ones of its key. PostgreSQL reads them
      * in the order of the ids, for its {@link LowWaterMark}. MySQL skips keys in their index, and would copy a derived table with payloads to disk.
      */
-    String joinFirstRows(String table, String condition, int limit) {
+    public String joinFirstRows(String table, String condition, int limit) {
         String rows = " FROM " + table + " WHERE " + condition;
         return this == MYSQL
                 ? " LEFT JOIN (SELECT id" + rows + " ORDER BY key_hash, id LIMIT " + limit
@@ -124,7 +124,7 @@ enum Dialect {
                 : "SELECT 1 FROM INFORMATION_SCHEMA.SCHEMATA WHERE SCHEMA_NAME = ?";
     }
 
-    String quote(String name) {
+    public String quote(String name) {
         String quote = this == MYSQL ? "`" : "\"";
         return quote + name.replace(quote, quote + quote) + quote;
     }

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.util.Collections;
 import java.util.List;
@@ -12,11 +12,11 @@ import org.springframework.dao.ConcurrencyFailureException;
  * The rows of the inbox for one message id, one for each origin. The first has the key that releases up to 0.5.0 use, so they recognize it. Their
  * rows name no origin, and count for all. Used in one transaction.
  */
-record InboxRows(Joined transaction, String consumer, String messageId) {
+public record InboxRows(Joined transaction, String consumer, String messageId) {
     private static final Pattern ORIGIN = Pattern.compile("from:(\\S+) ");
 
     /** Returns the key of the new row; null if the origin has one already. */
-    byte @Nullable [] insert(List<String> origin) {
+    public byte @Nullable [] insert(List<String> origin) {
         String label = origin.isEmpty() ? messageId : "from:" + String.join(",", origin) + " " + messageId;
         for (int index = 0; ; index++) {
             byte[] key = keyOf(index);

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /** Where a connection leads. */
-record Location(
+public record Location(
         String url,
         @Nullable String user,
         @Nullable String catalog,
         @Nullable String schema) {
 
     /** Costs statements, unlike {@link #urlOf}. */
-    static Location of(Connection connection) throws SQLException {
+    public static Location of(Connection connection) throws SQLException {
         return new Location(
                 urlOf(connection),
                 connection.getMetaData().getUserName(),
@@ -22,17 +22,17 @@ record Location(
                 connection.getSchema());
     }
 
-    static Location of(Tables tables) {
+    public static Location of(Tables tables) {
         return tables.autoCommit(
                 jdbc -> Objects.requireNonNull(jdbc.execute((ConnectionCallback<Location>) Location::of)));
     }
 
-    static String urlOf(Connection connection) throws SQLException {
+    public static String urlOf(Connection connection) throws SQLException {
         return String.valueOf(connection.getMetaData().getURL());
     }
 
     /** The URL without login and parameters, which may have a password. */
-    static String shown(String url) {
+    public static String shown(String url) {
         return url.replaceFirst("//[^/]*@", "//").replaceFirst("[?;(].*", "");
     }
 }

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +14,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * service. Owned by the calling thread.
  */
 final class OtherTables {
-    private static final Logger log = LoggerFactory.getLogger(OutboxDatabase.class);
+    private static final Logger log = LoggerFactory.getLogger("dev.natsbroker.spring.outbox.OutboxDatabase");
     /** A database with a schema for each tenant must not delay the start. */
     private static final int CHECKED_MAX = 50;
 
@@ -66,7 +66,8 @@ final class OtherTables {
                             return new TableSet(own.dialect(), row.getString(1), prefix);
                         })
                 .stream()
-                .filter(other -> TableNames.isPrefix(other.prefix()) && !(hasSameSchema(other) && hasSamePrefix(other)))
+                .filter(other ->
+                        TableLookup.isPrefix(other.prefix()) && !(hasSameSchema(other) && hasSamePrefix(other)))
                 .sorted(Comparator.comparing(other -> !hasSameSchema(other) && !hasSamePrefix(other)))
                 .limit(CHECKED_MAX)
                 .toList();

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,7 +8,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.regex.Matcher;
-import org.apiguardian.api.API;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.support.EncodedResource;
@@ -17,10 +16,7 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
 /**
  * The script that creates the tables, with the names that they have or get in one database. The files have the default names instead of
  * placeholders, which Flyway would refuse unless an application defined them. Owned by the connection's thread.
- *
- * @hidden
  */
-@API(status = API.Status.INTERNAL)
 public final class TableScript {
     /** The folder on the class path that has a folder with a script for each database. */
     public static final String RESOURCES = Dialect.RESOURCES;
@@ -35,7 +31,7 @@ public final class TableScript {
     private final String createSchema;
 
     /** Looks for the tables and their schema. */
-    public TableScript(Connection connection, TableNames names) throws SQLException {
+    public TableScript(Connection connection, TableLookup names) throws SQLException {
         Catalog catalog = new Catalog(connection);
         this.connection = connection;
         this.tables = catalog.target(names);
@@ -65,7 +61,7 @@ public final class TableScript {
     }
 
     /** A number that changes with the names, and with a release that changes the scripts. */
-    public static int checksum(TableNames names) {
+    public static int checksum(TableLookup names) {
         StringBuilder all = new StringBuilder(names.schema() + "." + names.prefix());
         for (Dialect dialect : Dialect.values()) {
             all.append(read(dialect));

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.util.Collection;
 import java.util.Set;
@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mark the SQL of the {@link LowWaterMark}; null if there is none
  */
-record Scope(@Nullable String mark, Set<Long> heldKeys) {
-    static final Scope WHOLE_TABLE = new Scope(null, Set.of());
+public record Scope(@Nullable String mark, Set<Long> heldKeys) {
+    public static final Scope WHOLE_TABLE = new Scope(null, Set.of());
 
     /**
      * PostgreSQL takes a range with a bound that it cannot know to be narrow, and so chooses an index whatever its statistics say.
      * Queries also order by the id: for a table that it takes to be empty, it would as soon read the whole index of the keys.
      */
-    String isAboveMark() {
+    public String isAboveMark() {
         return mark == null ? "TRUE" : "id > (SELECT " + mark + ") AND id <= " + Long.MAX_VALUE;
     }
 
     /** What to select from for all rows of the table. Each held key is read as such a range, too. */
-    String allRowsOf(String table) {
+    public String allRowsOf(String table) {
         if (mark == null) {
             return table;
         }
@@ -33,11 +33,11 @@ record Scope(@Nullable String mark, Set<Long> heldKeys) {
     }
 
     /** A condition that the rows of all keys that are not held meet. */
-    String isNotHeld() {
+    public String isNotHeld() {
         return heldKeys.isEmpty() ? isAboveMark() : isAboveMark() + " AND NOT " + isIn("key_hash", heldKeys);
     }
 
-    static String isIn(String column, Collection<Long> numbers) {
+    public static String isIn(String column, Collection<Long> numbers) {
         return numbers.isEmpty() ? "FALSE" : column + " IN (" + joined(numbers) + ")";
     }
 

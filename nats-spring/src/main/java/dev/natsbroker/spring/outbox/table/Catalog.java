@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -31,7 +31,7 @@ final class Catalog {
     }
 
     /** The first place that the names allow and that has an outbox. */
-    Optional<TableSet> find(TableNames names) {
+    Optional<TableSet> find(TableLookup names) {
         String given = names.schema();
         Stream<String> schemas = given != null
                 ? spellings(given)
@@ -44,7 +44,7 @@ final class Catalog {
     }
 
     /** Where the tables are, or else where they are to be created. */
-    TableSet target(TableNames names) {
+    TableSet target(TableLookup names) {
         return find(names).orElseGet(() -> {
             String wanted = names.schema() != null
                     ? names.schema()
@@ -70,7 +70,7 @@ final class Catalog {
     }
 
     /** The schema in which this connection would find the outbox by its bare name. */
-    private @Nullable String defaultSchema(TableNames names) {
+    private @Nullable String defaultSchema(TableLookup names) {
         List<@Nullable String> found =
                 jdbc.queryForList(dialect.defaultSchemaOf(names.prefix() + TableSet.OUTBOX), String.class);
         return found.stream().filter(Objects::nonNull).findFirst().orElse(null);

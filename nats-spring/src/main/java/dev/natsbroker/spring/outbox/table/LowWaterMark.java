@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import java.util.HashSet;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Design note: {@code pg_current_snapshot} would not do. An insert draws its id before its transaction has a number, a snapshot does not list
  * the newest running transactions, and any long transaction of the server would hold the mark back. The lock is taken before the id is drawn.
  */
-final class LowWaterMark {
-    static final long NONE = Long.MIN_VALUE;
+public final class LowWaterMark {
+    public static final long NONE = Long.MIN_VALUE;
 
     /**
      * The result of {@link #query}.
@@ -24,7 +24,8 @@ final class LowWaterMark {
      * @param epoch changes with a restart or a failover, and when the table or its sequence is truncated, restarted or replaced
      * @param writers their virtual transaction ids, with commas between them; null if they were not asked for, or the database does not tell
      */
-    record Reading(String epoch, long lastId, @Nullable String writers) {}
+    public record Reading(
+            String epoch, long lastId, @Nullable String writers) {}
 
     private final Tables tables;
     private String epoch = "";
@@ -35,22 +36,22 @@ final class LowWaterMark {
 
     private final Set<String> writers = new HashSet<>();
 
-    LowWaterMark(Tables tables) {
+    public LowWaterMark(Tables tables) {
         this.tables = tables;
     }
 
-    long value() {
+    public long value() {
         return mark;
     }
 
     /** How many ids were drawn after the last one whose writers are known. */
-    long drawnSince(Reading reading) {
+    public long drawnSince(Reading reading) {
         return candidate == NONE ? 0 : reading.lastId() - candidate;
     }
 
     /** The mark as an expression that is {@link #NONE} in any other epoch; null if there is none. */
     @Nullable
-    String sql() {
+    public String sql() {
         return mark == NONE
                 ? null
                 : "CASE WHEN " + epochSql() + " = " + Dialect.literal(epoch) + " THEN " + mark + " ELSE " + NONE
@@ -61,7 +62,7 @@ final class LowWaterMark {
      * A query for one {@link Reading}. A role that may not read the sequence gets the highest id that it sees. The locks are read after the id,
      * because their query depends on it, and are believed only if they show this statement's own: not all that calls itself PostgreSQL has them.
      */
-    String query(boolean withWriters) {
+    public String query(boolean withWriters) {
         String lastId = "COALESCE(CASE WHEN has_sequence_privilege(" + sequence() + ", 'SELECT,USAGE') THEN"
                 + " pg_sequence_last_value(" + sequence() + ") END, GREATEST(" + Math.max(0, candidate)
                 + ", (SELECT MAX(id) FROM " + tables.outbox() + " WHERE id > " + mark + ")))";
@@ -87,12 +88,12 @@ final class LowWaterMark {
     }
 
     /** Whether ids have only risen since the last reading. */
-    boolean continuesWith(Reading reading) {
+    public boolean continuesWith(Reading reading) {
         return candidate == NONE || (reading.epoch().equals(epoch) && reading.lastId() >= candidate);
     }
 
     /** Takes the result of a statement that has found no row of interest below {@code lowestId}. */
-    void advance(Reading reading, long lowestId) {
+    public void advance(Reading reading, long lowestId) {
         mark = lowestId > settled ? settled : Math.max(NONE + 1, lowestId) - 1;
         epoch = reading.epoch();
         String text = reading.writers();
@@ -109,11 +110,11 @@ final class LowWaterMark {
     }
 
     /** Has the next statement look at rows again that were of no interest. */
-    void lowerTo(long id) {
+    public void lowerTo(long id) {
         mark = Math.min(mark, id);
     }
 
-    void reset() {
+    public void reset() {
         mark = NONE;
         settled = NONE;
         candidate = NONE;

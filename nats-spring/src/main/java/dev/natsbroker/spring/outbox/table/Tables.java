@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.outbox;
+package dev.natsbroker.spring.outbox.table;
 
 import dev.natsbroker.spring.NatsException;
 import java.sql.Connection;
@@ -20,12 +20,12 @@ import org.springframework.jdbc.datasource.init.ScriptException;
  * The tables of outbox and inbox in one database. Once they are found their names have the schema, so that a connection which was switched to
  * a tenant's schema still writes to the outbox that is relayed. Asking for a name takes no connection. Thread-safe.
  */
-final class Tables {
+public final class Tables {
     /** Instances that start together can collide once at each statement of the script. */
     private static final int SCRIPT_ATTEMPTS = 7;
 
     private final DataSource dataSource;
-    private final TableNames names;
+    private final TableLookup names;
     private final Dialect dialect;
     private volatile TableSet current;
     /** A migration may create the tables after this object. Until then, each use of a connection looks for them. */
@@ -34,7 +34,7 @@ final class Tables {
     private volatile Scope scope = Scope.WHOLE_TABLE;
 
     /** Connects to find out which database it is, and where the tables are. */
-    Tables(DataSource dataSource, TableNames names) {
+    public Tables(DataSource dataSource, TableLookup names) {
         this.dataSource = dataSource;
         this.names = names;
         this.dialect = withConnection(Tables::dialectOf);
@@ -43,7 +43,7 @@ final class Tables {
     }
 
     /** The tables with the same names in another database. */
-    Tables in(DataSource other) {
+    public Tables in(DataSource other) {
         return new Tables(other, names);
     }
 
@@ -58,7 +58,7 @@ final class Tables {
     }
 
     /** Whether the database exists only in memory. */
-    boolean isInMemory() {
+    public boolean isInMemory() {
         return dialect == Dialect.H2
                 && withConnection(
                         connection -> connection.getMetaData().getURL().contains(":mem:"));
@@ -71,13 +71,13 @@ final class Tables {
     private TableSet locate(Connection connection) throws SQLException {
         Catalog catalog = new Catalog(connection);
         Optional<TableSet> found = catalog.find(names);
-        current = found.orElseGet(() -> catalog.target(new TableNames(names.schema(), names.prefix())));
+        current = found.orElseGet(() -> catalog.target(new TableLookup(names.schema(), names.prefix(), List.of())));
         isFound = found.isPresent();
         return current;
     }
 
     /** Creates the tables, and their schema, unless they exist. */
-    void create() {
+    public void create() {
         for (int attempt = 1; !missingTables().isEmpty(); attempt++) {
             try {
                 committing(connection -> {
@@ -98,7 +98,7 @@ final class Tables {
      *
      * @throws NatsException if one is missing
      */
-    void require() {
+    public void require() {
         List<String> missing = missingTables();
         if (!missing.isEmpty()) {
             throw new NatsException(
@@ -113,7 +113,7 @@ final class Tables {
     }
 
     /** Warns of rows in tables with another schema or prefix, and returns those tables. */
-    List<String> warnOfOtherTables() {
+    public List<String> warnOfOtherTables() {
         return autoCommit(jdbc -> new OtherTables(jdbc, current).warnOfRows());
     }
 
@@ -134,38 +134,38 @@ final class Tables {
         }
     }
 
-    Dialect dialect() {
+    public Dialect dialect() {
         return dialect;
     }
 
-    String outbox() {
+    public String outbox() {
         return current.outbox();
     }
 
-    String lease() {
+    public String lease() {
         return current.lease();
     }
 
-    String inbox() {
+    public String inbox() {
         return current.inbox();
     }
 
     /** Where the outbox's rows are, as far as a running relay has found out. */
-    Scope scope() {
+    public Scope scope() {
         return scope;
     }
 
-    void narrowTo(Scope known) {
+    public void narrowTo(Scope known) {
         scope = known;
     }
 
     /** A query for about the number of the inbox's rows, which does not read them. */
-    String estimateInboxRows() {
+    public String estimateInboxRows() {
         return dialect.estimateRows(current, TableSet.INBOX);
     }
 
     /** Runs statements that commit one by one: each sees all that is committed, and a process that is paused holds no lock. */
-    <T> T autoCommit(Function<JdbcTemplate, T> statements) {
+    public <T> T autoCommit(Function<JdbcTemplate, T> statements) {
         return committing(connection -> {
             if (!isFound) {
                 locate(connection);
@@ -197,7 +197,7 @@ final class Tables {
     }
 
     /** Runs an insert; returns false if its primary key is taken. Other errors are thrown. */
-    boolean insertIfAbsent(JdbcTemplate jdbc, String insert, @Nullable Object... values) {
+    public boolean insertIfAbsent(JdbcTemplate jdbc, String insert, @Nullable Object... values) {
         try {
             return jdbc.update(insert + dialect.unlessDuplicate(), values) == 1;
         } catch (DuplicateKeyException e) {
