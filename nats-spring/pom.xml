@@ -232,6 +232,9 @@
             <sourceFileExcludes>
               <sourceFileExclude>dev/natsbroker/spring/avro/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/client/producer/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/client/pull/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/client/wire/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/outbox/table/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/partition/*.java</sourceFileExclude>
             </sourceFileExcludes>

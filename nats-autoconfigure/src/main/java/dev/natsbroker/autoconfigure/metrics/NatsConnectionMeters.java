@@ -1,6 +1,6 @@
 package dev.natsbroker.autoconfigure.metrics;
 
-import dev.natsbroker.spring.client.PublishCounts;
+import dev.natsbroker.spring.client.producer.PublishCounts;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.micrometer.core.instrument.FunctionCounter;

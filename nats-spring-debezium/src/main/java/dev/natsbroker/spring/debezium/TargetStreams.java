@@ -3,7 +3,7 @@ package dev.natsbroker.spring.debezium;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;

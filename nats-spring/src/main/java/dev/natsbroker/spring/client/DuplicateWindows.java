@@ -16,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * Warns of a message that was repeated later than its stream remembers ids, and may therefore be stored twice. A stream is asked for its
  * duplicate window only when that first matters. Thread-safe.
  */
-final class DuplicateWindows {
+public final class DuplicateWindows {
     private final Connection connection;
     private final JetStreamOptions options;
     private final NatsScheduler scheduler;
     private final Map<String, CompletableFuture<Optional<Duration>>> windows = new ConcurrentHashMap<>();
     private final ThrottledWarning warning = new ThrottledWarning();
 
-    DuplicateWindows(Connection connection, JetStreamOptions options, NatsScheduler scheduler) {
+    public DuplicateWindows(Connection connection, JetStreamOptions options, NatsScheduler scheduler) {
         this.connection = connection;
         this.options = options;
         this.scheduler = scheduler;
@@ -31,7 +31,7 @@ final class DuplicateWindows {
 
     /** For a message that was stored {@code age} after its call, when an earlier attempt may have been stored too. Does not block. */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing in it fails
-    void check(PublishAck ack, Duration age) {
+    public void check(PublishAck ack, Duration age) {
         windows.computeIfAbsent(
                         ack.getStream(), stream -> CompletableFuture.supplyAsync(() -> windowOf(stream), scheduler))
                 .thenAccept(known -> known.filter(window -> window.compareTo(age) < 0)

@@ -33,11 +33,11 @@ public final class ErrorCodes {
     public static final int INVALID_RESET = 10204;
 
     /** The stream lacks an earlier message of the producer. */
-    static final int PRODUCER_GAP = 11001;
+    public static final int PRODUCER_GAP = 11001;
     /** The stream has not stored this message of the producer, and has stored later ones. */
     static final int PRODUCER_OVERTAKEN = 11002;
     /** The stream no longer knows whether it has stored this message of the producer. */
-    static final int PRODUCER_FORGOTTEN = 11003;
+    public static final int PRODUCER_FORGOTTEN = 11003;
 
     /** This constant and the next are status codes. */
     private static final int TOO_MANY_REQUESTS = 429;
@@ -56,8 +56,8 @@ public final class ErrorCodes {
                 || code == PRODUCER_FORGOTTEN;
     }
 
-    /** The temporary errors that pass without anybody's help, and that a {@link Producer} therefore waits out. A full stream is not among them. */
-    static boolean isBusy(int status, int code) {
+    /** The temporary errors that pass without anybody's help, and that a {@code Producer} therefore waits out. A full stream is not among them. */
+    public static boolean isBusy(int status, int code) {
         return status == TOO_MANY_REQUESTS || code == CLUSTER_NOT_AVAILABLE || code == DUPLICATE_IN_PROCESS;
     }
 

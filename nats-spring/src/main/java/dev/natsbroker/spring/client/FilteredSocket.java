@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.client.wire.InboundFilter;
+import dev.natsbroker.spring.client.wire.OutboundFilter;
 import io.nats.client.Options;
 import io.nats.client.impl.SocketDataPort;
 import io.nats.client.impl.SocketDataPortWithWriteTimeout;

@@ -58,7 +58,7 @@ public final class JetStreamApi {
     }
 
     /** The connection that {@link #bind} was given. */
-    static Connection unbind(Connection connection) {
+    public static Connection unbind(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof Bound bound
                 ? bound.connection()

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.client.wire.ConnectionName;
 import io.nats.client.Connection;
 import io.nats.client.ForceReconnectOptions;
 import io.nats.client.api.ServerInfo;
@@ -13,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a {@link Producer} has to know of its connection to a server. It asks the connection, because jnats calls its listeners late, and on a
+ * What a {@code Producer} has to know of its connection to a server. It asks the connection, because jnats calls its listeners late, and on a
  * thread that the application can block. Guarded by the producer's lock, except for {@link #roundTrip}.
  */
-final class ServerLink {
-    private static final Logger log = LoggerFactory.getLogger(Producer.class);
+public final class ServerLink {
+    private static final Logger log = LoggerFactory.getLogger(ServerLink.class);
     /** jnats would notice a server that has vanished only after minutes of unanswered pings, when the delivery timeout is over. */
     private static final Duration DEAD_AFTER = Duration.ofSeconds(30);
 
@@ -31,22 +32,22 @@ final class ServerLink {
     private @Nullable ServerInfo found;
     private @Nullable String lastError;
 
-    ServerLink(Connection connection) {
+    public ServerLink(Connection connection) {
         this.connection = connection;
         this.lastError = connection.getLastError();
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return connection.getStatus() == Connection.Status.CLOSED;
     }
 
     /** Whether there is a connection, and it is the one that the producer has adopted. */
-    boolean isUp() {
+    public boolean isUp() {
         return connection.getStatus() == Connection.Status.CONNECTED && isAdopted(connection.getServerInfo());
     }
 
     /** Whether there is a connection that the producer has yet to {@link #adopt}. */
-    boolean isNew() {
+    public boolean isNew() {
         ServerInfo info = connection.getServerInfo();
         if (isAdopted(info) || connection.getStatus() != Connection.Status.CONNECTED) {
             return false;
@@ -55,7 +56,7 @@ final class ServerLink {
         return true;
     }
 
-    void adopt() {
+    public void adopt() {
         adopted = found;
     }
 
@@ -70,8 +71,7 @@ final class ServerLink {
 
     /** The subject of a publish that the server has denied since the last call, if that was its latest error. */
     @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // each error is a new object
-    @Nullable
-    String takeDeniedSubject() {
+    public @Nullable String takeDeniedSubject() {
         String error = connection.getLastError();
         if (error == null || error == lastError) {
             return null;
@@ -83,7 +83,7 @@ final class ServerLink {
 
     /** Blocks until the server has read all that was sent. Reconnects if nothing at all arrives for too long. */
     @SuppressWarnings("ReferenceEquality")
-    void roundTrip() {
+    public void roundTrip() {
         ServerInfo info = connection.getServerInfo();
         long received = connection.getStatistics().getInMsgs();
         long start = System.nanoTime();

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Asks which stream has a subject, which a cluster knows even while that stream has no leader. Thread-safe. */
-final class StreamLookup {
+public final class StreamLookup {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** What is known of a subject's stream. */
-    enum Knowledge {
+    public enum Knowledge {
         /** Nothing: it may be any stream. */
         UNKNOWN,
         /** Its name is known. */
@@ -31,12 +31,12 @@ final class StreamLookup {
     }
 
     /** {@code stream} is null unless the knowledge is {@link Knowledge#STREAM}. */
-    record Answer(Knowledge knowledge, @Nullable String stream) {
-        static final Answer UNKNOWN = new Answer(Knowledge.UNKNOWN, null);
-        static final Answer NO_STREAM = new Answer(Knowledge.NO_STREAM, null);
-        static final Answer UNDISCLOSED = new Answer(Knowledge.UNDISCLOSED, null);
+    public record Answer(Knowledge knowledge, @Nullable String stream) {
+        public static final Answer UNKNOWN = new Answer(Knowledge.UNKNOWN, null);
+        public static final Answer NO_STREAM = new Answer(Knowledge.NO_STREAM, null);
+        public static final Answer UNDISCLOSED = new Answer(Knowledge.UNDISCLOSED, null);
 
-        static Answer of(String stream) {
+        public static Answer of(String stream) {
             return new Answer(Knowledge.STREAM, stream);
         }
     }
@@ -48,14 +48,14 @@ final class StreamLookup {
 
     private volatile boolean isDenied;
 
-    StreamLookup(Connection connection, JetStreamOptions options) {
+    public StreamLookup(Connection connection, JetStreamOptions options) {
         this.connection = connection;
         this.api = options.getPrefix() + "STREAM.NAMES";
         this.isOtherDomain = !options.isDefaultPrefix();
     }
 
     /** The future does not fail, and completes on any thread. */
-    CompletableFuture<Answer> streamOf(String subject) {
+    public CompletableFuture<Answer> streamOf(String subject) {
         if (isDenied) {
             return CompletableFuture.completedFuture(Answer.UNDISCLOSED);
         }

@@ -30,7 +30,7 @@ public record StreamMessage(
     }
 
     /** The same message on its way to a partition. */
-    StreamMessage as(PartitionedMessage addressed) {
+    public StreamMessage as(PartitionedMessage addressed) {
         return new StreamMessage(addressed.subject(), addressed.headers(), body, timeouts, isRepeat);
     }
 
@@ -44,17 +44,16 @@ public record StreamMessage(
         return headers == null ? null : headers.getFirst(MessageKeys.WIRE_HEADER);
     }
 
-    @Nullable
-    String id() {
+    public @Nullable String id() {
         return headers == null ? null : headers.getFirst(NatsJetStreamConstants.MSG_ID_HDR);
     }
 
-    boolean hasId() {
+    public boolean hasId() {
         return StringUtils.hasLength(id());
     }
 
     /** A new leader knows nothing of a batch in progress, so its messages are not sent again. */
-    boolean isOfBatch() {
+    public boolean isOfBatch() {
         return headers != null && headers.containsKey(NatsJetStreamConstants.NATS_BATCH_ID_HDR);
     }
 }

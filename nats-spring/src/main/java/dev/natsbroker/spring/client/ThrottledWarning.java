@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A warning that may be due for every message. The first is logged at once, and of those that follow the last one every few seconds. Thread-safe. */
-final class ThrottledWarning {
-    static final Duration INTERVAL = Duration.ofSeconds(10);
+public final class ThrottledWarning {
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private static final Logger log = LoggerFactory.getLogger(Producer.class);
+    private static final Logger log = LoggerFactory.getLogger(ThrottledWarning.class);
 
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -21,7 +21,7 @@ final class ThrottledWarning {
     private long withheld;
     private @Nullable Supplier<String> last;
 
-    void warn(Supplier<String> text, NatsScheduler scheduler) {
+    public void warn(Supplier<String> text, NatsScheduler scheduler) {
         lock.lock();
         try {
             if (isThrottled) {
@@ -54,7 +54,7 @@ final class ThrottledWarning {
     }
 
     /** Logs what has been withheld; returns whether there was any. */
-    boolean flush() {
+    public boolean flush() {
         lock.lock();
         try {
             Supplier<String> text = last;

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.Producer;
+import dev.natsbroker.spring.client.producer.Producer;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.ConnectionName;
+import dev.natsbroker.spring.client.wire.ConnectionName;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Consumer;

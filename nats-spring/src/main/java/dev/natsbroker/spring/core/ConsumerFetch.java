@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.client.ErrorCodes;
-import dev.natsbroker.spring.client.PartitionRouter;
-import dev.natsbroker.spring.client.SinglePull;
+import dev.natsbroker.spring.client.producer.PartitionRouter;
+import dev.natsbroker.spring.client.pull.SinglePull;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;

@@ -4,10 +4,10 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_COMMIT_HD
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_ID_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_SEQUENCE_HDR;
 
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.PublishOutcome;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;

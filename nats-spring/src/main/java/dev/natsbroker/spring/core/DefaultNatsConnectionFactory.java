@@ -2,9 +2,9 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.Producers;
-import dev.natsbroker.spring.client.PublishCounts;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.Producers;
+import dev.natsbroker.spring.client.producer.PublishCounts;
 import dev.natsbroker.spring.event.NatsConnectionEvent;
 import dev.natsbroker.spring.event.NatsSlowConsumerEvent;
 import dev.natsbroker.spring.partition.PartitionRoutes;

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.SinglePull;
+import dev.natsbroker.spring.client.pull.SinglePull;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;

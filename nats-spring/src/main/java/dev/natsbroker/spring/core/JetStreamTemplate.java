@@ -2,7 +2,7 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.converter.PayloadConverters;

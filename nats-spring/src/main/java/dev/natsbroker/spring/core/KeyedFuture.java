@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.AwaitedFuture;
-import dev.natsbroker.spring.client.KeyChain;
+import dev.natsbroker.spring.client.producer.AwaitedFuture;
+import dev.natsbroker.spring.client.producer.KeyChain;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

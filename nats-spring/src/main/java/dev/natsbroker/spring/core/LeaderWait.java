@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.client.Retries;
+import dev.natsbroker.spring.client.producer.Producers;
 import io.nats.client.Connection;
 import java.time.Duration;
 import org.apiguardian.api.API;

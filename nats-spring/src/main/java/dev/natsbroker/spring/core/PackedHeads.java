@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.PackedHeadReader;
+import dev.natsbroker.spring.client.wire.PackedHeadReader;
 import io.nats.client.Options;
 import io.nats.client.impl.Headers;
 import org.apiguardian.api.API;

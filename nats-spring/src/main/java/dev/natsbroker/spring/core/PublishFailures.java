@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.PublishFailure;
-import dev.natsbroker.spring.client.PublishFailure.Verdict;
-import dev.natsbroker.spring.client.PublishOutcome;
 import dev.natsbroker.spring.client.StreamMessage;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.PublishFailure;
+import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
+import dev.natsbroker.spring.client.producer.PublishOutcome;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.PublishAck;
 import java.time.Duration;

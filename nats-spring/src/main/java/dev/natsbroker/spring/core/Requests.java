@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.OutboundMessage;
 import io.nats.client.Connection;

@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.client.AwaitedFuture;
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.Producers;
-import dev.natsbroker.spring.client.PublishFailure;
-import dev.natsbroker.spring.client.PublishOutcome;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.client.producer.AwaitedFuture;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.Producers;
+import dev.natsbroker.spring.client.producer.PublishFailure;
+import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.OutboundMessage;

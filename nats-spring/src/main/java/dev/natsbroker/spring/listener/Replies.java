@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.listener;
 
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.partition.PartitionedMessage;

@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.outbox.table.OutboxRow;
 import dev.natsbroker.spring.outbox.table.RelayLease;

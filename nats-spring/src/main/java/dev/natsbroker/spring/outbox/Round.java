@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.KeyChain;
+import dev.natsbroker.spring.client.producer.KeyChain;
 import dev.natsbroker.spring.outbox.table.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.outbox;
 
-import dev.natsbroker.spring.client.KeyChain;
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.PublishFailure;
-import dev.natsbroker.spring.client.PublishFailure.Cause;
-import dev.natsbroker.spring.client.PublishFailure.Verdict;
-import dev.natsbroker.spring.client.PublishOutcome;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.client.producer.KeyChain;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.PublishFailure;
+import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
+import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
+import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.outbox.table.Columns;
 import dev.natsbroker.spring.outbox.table.OutboxRow;
 import io.nats.client.impl.Headers;

@@ -2,7 +2,7 @@ package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.SinglePull;
+import dev.natsbroker.spring.client.pull.SinglePull;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;

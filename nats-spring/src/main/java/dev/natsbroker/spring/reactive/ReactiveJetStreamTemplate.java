@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.reactive;
 
-import dev.natsbroker.spring.client.PartitionRouter;
+import dev.natsbroker.spring.client.producer.PartitionRouter;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;

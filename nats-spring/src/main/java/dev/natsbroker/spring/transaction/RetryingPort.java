@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.transaction;
 
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.client.Producers;
 import dev.natsbroker.spring.client.Retries;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.ConnectionStoppedException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which package of this module may use which others, besides the root and, from above them, {@code partition} and {@code client}. A package without a row does not
+ * Which package of this module may use which others, besides the root and, from above them, {@code partition} and those of {@code client}. A package without a row does not
  * belong to the module yet: it is added here, with its row, in the commit that makes it.
  */
 final class PackageTable {
@@ -19,7 +19,10 @@ final class PackageTable {
         row("support.converter");
         row("support", "support.converter");
         row("partition", "support");
+        row("client.wire", "support");
         row("client", "support");
+        row("client.producer", "support");
+        row("client.pull");
         row("observation");
         row("change");
         row("event", "support");
@@ -113,7 +116,7 @@ final class PackageTable {
     static boolean allows(String user, String used) {
         return used.isEmpty()
                 || used.equals("partition") && !user.startsWith("support")
-                || used.equals("client") && !user.startsWith("support") && !user.equals("partition")
+                || used.startsWith("client") && !user.startsWith("support") && !user.equals("partition")
                 || user.equals(used)
                 || ALLOWED.getOrDefault(user, Set.of()).contains(used);
     }

@@ -11,7 +11,7 @@ import dev.natsbroker.spring.FixedConnectionFactory;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.observation.SendContext;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.table.Columns;

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.PackedMessage;
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Message;

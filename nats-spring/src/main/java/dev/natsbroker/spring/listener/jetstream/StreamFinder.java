@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.Producers;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamNotFoundException;

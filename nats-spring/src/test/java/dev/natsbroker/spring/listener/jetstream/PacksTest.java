@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
-import dev.natsbroker.spring.client.PackedMessage;
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import io.nats.client.Message;
 import io.nats.client.Subscription;

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.PartitionRouter;
+import dev.natsbroker.spring.client.producer.PartitionRouter;
 import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
 import dev.natsbroker.spring.core.ConnectionCallback;
 import dev.natsbroker.spring.core.JetStreamFailures;

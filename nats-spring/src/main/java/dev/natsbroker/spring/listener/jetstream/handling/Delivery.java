@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.PackedMessage;
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.transaction.TransactionOutcomes;
 import io.nats.client.Message;

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
-import dev.natsbroker.spring.client.PackedMessage;
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

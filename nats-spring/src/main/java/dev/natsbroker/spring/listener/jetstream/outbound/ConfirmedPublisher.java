@@ -2,13 +2,13 @@ package dev.natsbroker.spring.listener.jetstream.outbound;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
-import dev.natsbroker.spring.client.PartitionRouter;
-import dev.natsbroker.spring.client.Producer;
-import dev.natsbroker.spring.client.Producers;
-import dev.natsbroker.spring.client.PublishFailure;
-import dev.natsbroker.spring.client.PublishOutcome;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.client.producer.PartitionRouter;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.Producers;
+import dev.natsbroker.spring.client.producer.PublishFailure;
+import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;

@@ -2,7 +2,7 @@ package dev.natsbroker.spring.listener.jetstream.source;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.PackedMessage;
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;

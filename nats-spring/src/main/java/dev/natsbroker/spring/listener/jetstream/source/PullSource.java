@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream.source;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.PackReader;
-import dev.natsbroker.spring.client.PullRequests;
-import dev.natsbroker.spring.client.PullStatus;
+import dev.natsbroker.spring.client.pull.PackReader;
+import dev.natsbroker.spring.client.pull.PullRequests;
+import dev.natsbroker.spring.client.pull.PullStatus;
 import dev.natsbroker.spring.listener.jetstream.source.PullWindow.Kind;
 import io.nats.client.Connection;
 import io.nats.client.Message;
