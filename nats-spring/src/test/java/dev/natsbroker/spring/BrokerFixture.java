@@ -178,9 +178,14 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         return connectionFactory("default");
     }
 
+    /** The same with a clock that the test moves. */
+    public NatsConnectionFactory connectionFactory(NatsScheduler scheduler) {
+        return factoryOf("default", connect("default"), NatsClock.of(scheduler));
+    }
+
     /** The same with a name. */
     public NatsConnectionFactory connectionFactory(String name) {
-        return factoryOf(name, connect(name));
+        return factoryOf(name, connect(name), NatsClock.system());
     }
 
     /** The reply to a request that is repeated until a listener, which may still be subscribing, has answered it. */
@@ -194,8 +199,13 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         return new String(first.join().getData(), UTF_8);
     }
 
-    private static NatsConnectionFactory factoryOf(String name, Connection connection) {
+    private static NatsConnectionFactory factoryOf(String name, Connection connection, NatsClock clock) {
         return new NatsConnectionFactory() {
+            @Override
+            public NatsClock getClock() {
+                return clock;
+            }
+
             @Override
             public String getName() {
                 return name;

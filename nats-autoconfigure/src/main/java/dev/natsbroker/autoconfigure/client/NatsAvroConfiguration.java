@@ -33,7 +33,7 @@ class NatsAvroConfiguration {
                         Objects.requireNonNull(avro.getSchemaBucket()),
                         avro.getCompatibility(),
                         avro.isRegister(),
-                        provision == Provision.CREATE || provision == Provision.UPDATE,
+                        provision.mayCreate(),
                         RESTORE_INTERVAL));
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.avro;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.core.JetStreamFailures;
@@ -63,6 +64,10 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
         this.settings = settings;
         this.bucket = new SchemaBucket(connections, settings.bucket());
         this.registrar = new Registrar(bucket, settings.compatibility(), settings.register());
+    }
+
+    NatsClock clock() {
+        return connections.getClock();
     }
 
     Duration restoreInterval() {

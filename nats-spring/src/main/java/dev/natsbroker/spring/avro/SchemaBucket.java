@@ -68,12 +68,13 @@ final class SchemaBucket {
     private final KeyValueTemplate template;
     private final KeyValueBucket<String> values;
 
-    /** Until this {@link System#nanoTime} requests fail at once, so that not each message of a batch waits for its own timeout. */
-    private volatile long silentUntil = System.nanoTime();
+    /** Until this time of the clock, requests fail at once, so that not each message of a batch waits for its own timeout. */
+    private volatile long silentUntil;
 
     SchemaBucket(NatsConnectionFactory connections, String name) {
         this.connections = connections;
         this.name = name;
+        this.silentUntil = connections.getClock().nanoTime();
         this.stream = NatsKeyValueUtil.toStreamName(name);
         this.template = new KeyValueTemplate(connections, new PayloadConverters());
         this.values = template.bucket(name, String.class);
@@ -179,12 +180,12 @@ final class SchemaBucket {
         try {
             if (connection.getStatus() != Connection.Status.CONNECTED) {
                 reason = "the server is not reachable";
-            } else if (System.nanoTime() - silentUntil >= 0) {
+            } else if (connections.getClock().hasPassed(silentUntil)) {
                 Message response = connection.request(subject, request.getBytes(UTF_8), TIMEOUT);
                 if (response != null && !response.isStatusMessage()) {
                     return response;
                 }
-                silentUntil = System.nanoTime() + PAUSE_AFTER_SILENCE.toNanos();
+                silentUntil = connections.getClock().deadlineAfter(PAUSE_AFTER_SILENCE);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -10,6 +10,8 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
@@ -35,7 +37,7 @@ public final class SchemaRegistration implements SmartLifecycle {
     private final Supplier<List<ListenerOperation>> listeners;
     private final Duration wait;
 
-    private volatile @Nullable Thread thread;
+    private volatile @Nullable Future<?> background;
 
     /**
      * Creates a stopped instance.
@@ -85,10 +87,9 @@ public final class SchemaRegistration implements SmartLifecycle {
             sent.forEach(registry::register);
         };
         Runnable left = isDoneInTime(declared) ? null : declared;
-        Thread started = new Thread(() -> keepRegistered(left), "nats-avro-schemas");
-        started.setDaemon(true);
-        thread = started;
-        started.start();
+        FutureTask<Boolean> task = new FutureTask<>(() -> keepRegistered(left), true);
+        background = task;
+        registry.clock().execute("nats-avro-schemas", task);
     }
 
     private static boolean sendsResults(ListenerOperation listener) {
@@ -105,13 +106,13 @@ public final class SchemaRegistration implements SmartLifecycle {
     }
 
     private boolean isDoneInTime(Runnable declared) {
-        long deadline = System.nanoTime() + wait.toNanos();
+        long deadline = registry.clock().deadlineAfter(wait);
         while (true) {
             try {
                 declared.run();
                 return true;
             } catch (SchemaUnavailableException e) {
-                if (System.nanoTime() - deadline >= 0 || !pause(PAUSE)) {
+                if (registry.clock().hasPassed(deadline) || !pause(PAUSE)) {
                     log.warn("Avro schemas are registered in the background, and not sent before: {}", e.getMessage());
                     return false;
                 }
@@ -121,7 +122,8 @@ public final class SchemaRegistration implements SmartLifecycle {
 
     private void keepRegistered(@Nullable Runnable declared) {
         Runnable left = declared;
-        while (pause(registry.restoreInterval()) && Thread.currentThread().equals(thread)) {
+        Future<?> own = background;
+        while (pause(registry.restoreInterval()) && own != null && !own.isCancelled()) {
             succeeds(registry::restore);
             succeeds(registry::findUnchecked);
             if (left != null && succeeds(left)) {
@@ -144,9 +146,9 @@ public final class SchemaRegistration implements SmartLifecycle {
         return false;
     }
 
-    private static boolean pause(Duration time) {
+    private boolean pause(Duration time) {
         try {
-            Thread.sleep(time.toMillis());
+            registry.clock().sleep(time);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -156,16 +158,16 @@ public final class SchemaRegistration implements SmartLifecycle {
 
     @Override
     public void stop() {
-        Thread running = thread;
-        thread = null;
+        Future<?> running = background;
+        background = null;
         if (running != null) {
-            running.interrupt();
+            running.cancel(true);
         }
     }
 
     @Override
     public boolean isRunning() {
-        return thread != null;
+        return background != null;
     }
 
     /** After a declared bucket is provisioned, and before listeners start. */

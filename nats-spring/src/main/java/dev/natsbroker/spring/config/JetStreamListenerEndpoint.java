@@ -157,6 +157,9 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                         connection(defaults), wanted, how, starts, batchHandler(defaults, listener, once))
                 : new JetStreamListenerContainer(
                         connection(defaults), wanted, how, starts, handler(defaults, how, listener, once));
+        if (listenerClass != null) {
+            container.setSelector(listenerClass.selector(subjects, defaults));
+        }
         container.setStreamDefinitions(jetStream.getStreamDefinitions());
         container.setScheduler(jetStream.getScheduler());
         container.setObservation(defaults.getObservation());

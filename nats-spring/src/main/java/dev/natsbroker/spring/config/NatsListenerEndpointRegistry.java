@@ -75,6 +75,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         try {
             requireFree(endpoint.getId());
             NatsListenerContainer container = factory.createContainer(endpoint);
+            SharedConsumers.check(container, containers.values());
             if (container instanceof AbstractNatsListenerContainer publishing) {
                 publishing.setApplicationEventPublisher(events);
             }

@@ -79,7 +79,8 @@ public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerIn
 
         @Override
         protected List<Difference> differences(ConsumerDeclaration declared, ConsumerInfo existing) {
-            return DeclaredFields.differences(declared.configuration(), existing.getConsumerConfiguration());
+            return DeclaredFields.differences(
+                    declared.configuration(), RelaxedLimit.restoreAll(existing.getConsumerConfiguration()));
         }
 
         @Override
@@ -92,8 +93,14 @@ public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerIn
         protected ConsumerInfo update(
                 JetStreamManagement jetStream, ConsumerDeclaration declared, ConsumerInfo existing)
                 throws IOException, JetStreamApiException {
-            return jetStream.updateConsumer(
-                    declared.stream(), updated(declared.configuration(), existing.getConsumerConfiguration()));
+            if (!overwrites()) {
+                SkippedMessages.requireNone(
+                        jetStream,
+                        existing,
+                        SubjectFilters.of(updated(declared.configuration(), existing.getConsumerConfiguration())));
+            }
+            return new ConsumerUpdate(existing, present -> updated(declared.configuration(), present), overwrites())
+                    .send(jetStream);
         }
 
         private static ConsumerConfiguration updated(ConsumerConfiguration declared, ConsumerConfiguration existing) {

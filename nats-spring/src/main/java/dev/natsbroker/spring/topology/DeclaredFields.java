@@ -32,6 +32,10 @@ final class DeclaredFields {
         return differences;
     }
 
+    static boolean areEqual(JsonSerializable one, JsonSerializable other) {
+        return differences(one, other).isEmpty() && differences(other, one).isEmpty();
+    }
+
     /** Overlays the declared fields on the existing configuration, as JSON, because an update replaces the whole configuration. */
     static String over(JsonSerializable existing, JsonSerializable declared) {
         Map<String, JsonValue> fields = fields(existing);
@@ -70,6 +74,12 @@ final class DeclaredFields {
         if (wanted.map != null && present.map != null) {
             return wanted.map.entrySet().stream()
                     .allMatch(entry -> isIn(present.map.get(entry.getKey()), entry.getValue()));
+        }
+        if (wanted.array != null
+                && present.array != null
+                && wanted.array.stream().noneMatch(each -> each.number != null)) {
+            // Subjects and sources have no order, unlike the delays of a backoff.
+            return Set.copyOf(present.array).equals(Set.copyOf(wanted.array));
         }
         return present.toJson().equals(wanted.toJson());
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.producer.Producers;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Support for streams without an explicit replica count. They are created with 3 replicas in a JetStream cluster that can place them, and with
- * 1 otherwise; an existing stream keeps its replica count.
+ * 1 otherwise; one that has got 1 for lack of servers gets 3 when they have joined. Any other existing stream keeps its replica count.
  *
  * @since 0.3.0
  */
@@ -43,10 +45,21 @@ public final class DefaultReplicas {
             Connection connection, @Nullable JetStreamOptions options, StreamConfiguration configuration)
             throws IOException, JetStreamApiException {
         JetStreamManagement jetStream = connection.jetStreamManagement(options);
-        return ReplicaChoice.on(connection, options)
-                .create(
-                        String.valueOf(configuration.getName()),
-                        replicas -> jetStream.addStream(withReplicas(configuration, replicas)));
+        NatsClock clock = NatsClock.of(Producers.schedulerOf(connection));
+        String name = String.valueOf(configuration.getName());
+        return ReplicaChoice.on(connection, options, clock).create(name, new ReplicaChoice.Creation<StreamInfo>() {
+            @Override
+            public StreamInfo with(int replicas) throws IOException, JetStreamApiException {
+                return jetStream.addStream(withReplicas(configuration, replicas));
+            }
+
+            @Override
+            public StreamInfo provisionally() throws IOException, JetStreamApiException {
+                StreamInfo created = jetStream.addStream(MissingReplicas.mark(withReplicas(configuration, 1)));
+                new MissingReplicas(connection, options, clock, name).addLater();
+                return created;
+            }
+        });
     }
 
     static boolean appliesTo(StreamConfiguration configuration) {
@@ -67,7 +80,7 @@ public final class DefaultReplicas {
                 .build();
     }
 
-    private static Map<String, String> metadata(StreamConfiguration configuration) {
+    static Map<String, String> metadata(StreamConfiguration configuration) {
         Map<String, String> metadata = configuration.getMetadata();
         return metadata == null ? new HashMap<>() : new HashMap<>(metadata);
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
@@ -100,7 +101,7 @@ public final class PartitionProvisioning {
             return false;
         }
         missing.removeIf(name -> streams.find(name) != null); // another instance may have been creating them
-        if (!missing.isEmpty() && provision != Provision.UPDATE) {
+        if (!missing.isEmpty() && !provision.mayUpdate()) {
             throw refusal(
                     declared.stream(),
                     "Stream '" + declared.stream() + "' has lost its partitions " + missing
@@ -126,7 +127,7 @@ public final class PartitionProvisioning {
                     loss + ", and no other shows how the stream is divided; if it has " + declared
                             + ", set that metadata to " + wanted.getMetadata());
         }
-        if (provision != Provision.CREATE && provision != Provision.UPDATE) {
+        if (!provision.mayCreate()) {
             throw refusal(declared.stream(), loss + "; start once with nats.jetstream.provision=create to restore it");
         }
         streams.restoreMetadata(existing, wanted);

@@ -28,6 +28,7 @@ import org.springframework.util.StringUtils;
 @API(status = API.Status.INTERNAL)
 public abstract class Provisioning<D, I> {
     private static final Logger log = LoggerFactory.getLogger(Provisioning.class);
+    private static final int CONSUMER_EXISTS = 10148;
 
     private final Connection connection;
     private final JetStreamOptions options;
@@ -37,19 +38,25 @@ public abstract class Provisioning<D, I> {
     /** The origin of the desired configuration, which the user can change instead of the resource. */
     public enum Wisher {
         /** A property or a bean; differences are tolerated unless the mode is to validate. */
-        DECLARATION("the declaration", "nats.jetstream.provision", false),
+        DECLARATION("the declaration", "nats.jetstream.provision", false, ""),
 
         /** A listener, which cannot work with a different configuration. */
-        LISTENER("the listener", "the listener's provision", true);
+        LISTENER(
+                "the listener",
+                "the listener's provision",
+                true,
+                ". If another listener uses this consumer, give each a consumer of its own instead");
 
         private final String who;
         private final String setting;
         private final boolean mustFit;
+        private final String caution;
 
-        Wisher(String who, String setting, boolean mustFit) {
+        Wisher(String who, String setting, boolean mustFit, String caution) {
             this.who = who;
             this.setting = setting;
             this.mustFit = mustFit;
+            this.caution = caution;
         }
     }
 
@@ -78,8 +85,18 @@ public abstract class Provisioning<D, I> {
     protected abstract I update(JetStreamManagement jetStream, D wanted, I existing)
             throws IOException, JetStreamApiException;
 
+    /** Looks at a resource that existed already, after it was compared and updated. */
+    protected I checked(D wanted, I existing, Provision mode) {
+        return existing;
+    }
+
+    /** Whether an update may take away what another release needs. */
+    protected boolean overwrites() {
+        return provision == Provision.OVERWRITE;
+    }
+
     /** A request of the JetStream API. */
-    protected interface Question<T extends @Nullable Object> {
+    public interface Question<T extends @Nullable Object> {
         /** Sends the request. */
         T ask(JetStreamManagement jetStream) throws IOException, JetStreamApiException;
     }
@@ -95,13 +112,15 @@ public abstract class Provisioning<D, I> {
             if (existing == null) {
                 return createMissing(jetStream, wanted);
             }
-            return provision == Provision.NONE ? existing : fit(jetStream, wanted, existing);
+            return provision == Provision.NONE
+                    ? existing
+                    : checked(wanted, fit(jetStream, wanted, existing), provision);
         });
     }
 
     private I createMissing(JetStreamManagement jetStream, D wanted) throws IOException, JetStreamApiException {
         String name = describe(wanted);
-        if (provision == Provision.VALIDATE || provision == Provision.NONE) {
+        if (!provision.mayCreate()) {
             throw new TopologyException(
                     sentence(name) + " does not exist; create it, or set " + wisher.setting + " to create or update"
                             + " (it is " + provision.name().toLowerCase(Locale.ROOT) + ")",
@@ -110,24 +129,32 @@ public abstract class Provisioning<D, I> {
                     0,
                     null);
         }
-        I created = create(jetStream, wanted);
-        log.info("Created {}", name);
-        return created;
+        try {
+            I created = create(jetStream, wanted);
+            log.info("Created {}", name);
+            return created;
+        } catch (JetStreamApiException e) {
+            I ofOtherInstance = e.getApiErrorCode() == CONSUMER_EXISTS ? find(jetStream, wanted) : null;
+            if (ofOtherInstance == null) {
+                throw e;
+            }
+            return fit(jetStream, wanted, ofOtherInstance);
+        }
     }
 
     private I fit(JetStreamManagement jetStream, D wanted, I existing) throws IOException, JetStreamApiException {
         List<Difference> differences = differences(wanted, existing);
-        if (differences.isEmpty()) {
+        if (differences.isEmpty() && !overwrites()) {
             return existing;
         }
         String name = describe(wanted);
-        if (provision == Provision.UPDATE) {
+        if (provision.mayUpdate()) {
             return update(jetStream, wanted, existing, differences);
         }
         if (provision == Provision.VALIDATE || wisher.mustFit) {
             throw new TopologyException(
                     misfit(name, differences) + "; change it or " + wisher.who + ", or set " + wisher.setting
-                            + " to update",
+                            + " to update" + wisher.caution,
                     name,
                     differences,
                     0,
@@ -142,7 +169,7 @@ public abstract class Provisioning<D, I> {
         String name = describe(wanted);
         try {
             I updated = update(jetStream, wanted, existing);
-            log.info("Updated {}: {}", name, Difference.describe(differences));
+            report(name, differences, differences(wanted, updated));
             return updated;
         } catch (JetStreamApiException e) {
             throw new TopologyException(
@@ -153,6 +180,21 @@ public abstract class Provisioning<D, I> {
                     differences,
                     e.getApiErrorCode(),
                     e);
+        }
+    }
+
+    private void report(String name, List<Difference> before, List<Difference> after) {
+        List<Difference> changed =
+                before.stream().filter(each -> !after.contains(each)).toList();
+        if (!changed.isEmpty()) {
+            log.info("Updated {}: {}", name, Difference.describe(changed));
+        }
+        if (!after.isEmpty() && !overwrites()) {
+            log.warn(
+                    "{} keeps what another release may need: {}. When no such release runs or will return, start once with {} set to overwrite",
+                    sentence(name),
+                    Difference.describe(after),
+                    wisher.setting);
         }
     }
 

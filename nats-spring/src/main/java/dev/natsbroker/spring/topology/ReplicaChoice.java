@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ErrorCodes;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -22,10 +23,10 @@ import org.springframework.util.StringUtils;
  * @param knownServers number of server addresses known to the client
  * @param pause time between two attempts while a server may be joining
  */
-record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
+record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause, NatsClock clock) {
     private static final Logger log = LoggerFactory.getLogger(ReplicaChoice.class);
 
-    private static final int REPLICAS = 3;
+    static final int REPLICAS = 3;
     private static final int JOIN_ATTEMPTS = 12;
     private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -40,16 +41,21 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
     /** The request that creates the stream. */
     interface Creation<T> {
         T with(int replicas) throws IOException, JetStreamApiException;
+
+        /** With one replica, until the cluster has enough servers. */
+        default T provisionally() throws IOException, JetStreamApiException {
+            return with(1);
+        }
     }
 
-    static ReplicaChoice on(Connection connection, @Nullable JetStreamOptions options) {
+    static ReplicaChoice on(Connection connection, @Nullable JetStreamOptions options, NatsClock clock) {
         ServerInfo server = connection.getServerInfo();
         // A leaf node forwards requests to its hub if it has no JetStream, or if they name another domain.
         boolean isLocal = server.isJetStreamAvailable() && (options == null || options.isDefaultPrefix());
         int known = Math.max(
                 server.getConnectURLs().size(),
                 connection.getOptions().getServers().size());
-        return new ReplicaChoice(!isLocal || StringUtils.hasLength(server.getCluster()), known, PAUSE);
+        return new ReplicaChoice(!isLocal || StringUtils.hasLength(server.getCluster()), known, PAUSE, clock);
     }
 
     /** Failures unrelated to the replica count, such as those during an election, propagate to the caller. */
@@ -81,7 +87,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
 
     private void awaitServer() throws IOException {
         try {
-            Thread.sleep(pause.toMillis());
+            clock.sleep(pause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted while waiting for a third server", e);
@@ -100,16 +106,17 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
         if (code != ErrorCodes.NO_PEERS && !NO_RESOURCES.contains(code)) {
             throw refusal;
         }
-        T created = creation.with(1);
+        T created = code == ErrorCodes.NO_PEERS ? creation.provisionally() : creation.with(1);
         log.warn(
-                "Stream '{}' has 1 replica and is unavailable while its server is: {} were rejected with \"{}\" (err_code {});"
-                        + " raise them when that is possible (nats stream edit {} --replicas {})",
+                "Stream '{}' has 1 replica and is unavailable while its server is: {} were rejected with \"{}\" (err_code {}); {}",
                 stream,
                 REPLICAS,
                 refusal.getErrorDescription(),
                 code,
-                stream,
-                REPLICAS);
+                code == ErrorCodes.NO_PEERS
+                        ? "it gets them when enough servers have joined"
+                        : "raise them when that is possible (nats stream edit " + stream + " --replicas " + REPLICAS
+                                + ")");
         return created;
     }
 

@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;
@@ -115,6 +117,15 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
         }
     }
 
+    @Override
+    protected StreamInfo checked(StreamConfiguration declared, StreamInfo existing, Provision mode) {
+        if (DefaultReplicas.appliesTo(declared)) {
+            NatsClock clock = NatsClock.of(Producers.schedulerOf(connection));
+            new MissingReplicas(connection, options, clock, String.valueOf(declared.getName())).check(existing, mode);
+        }
+        return existing;
+    }
+
     /** Such a stream would take the messages of some publishers, and the partitions those of the others. */
     private void requireNoPartitionedTwin(StreamConfiguration declared) {
         String name = String.valueOf(declared.getName());
@@ -143,7 +154,9 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
         if (!present.getSubjects().containsAll(declared.getSubjects())) {
             requireNoPartitionedTwin(declared);
         }
-        return jetStream.updateStream(updated(DefaultReplicas.resolve(declared, present), present));
+        StreamConfiguration exact = updated(DefaultReplicas.resolve(declared, present), present);
+        StreamConfiguration updated = overwrites() ? exact : new StreamUpdate(existing, exact).merged();
+        return DeclaredFields.areEqual(updated, present) ? existing : jetStream.updateStream(updated);
     }
 
     private static StreamConfiguration updated(StreamConfiguration declared, StreamConfiguration existing) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.producer.Producers;
@@ -20,7 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,13 +58,14 @@ public final class TopologyProvisioner implements SmartLifecycle {
             ErrorCodes.STREAM_OFFLINE);
 
     private final NatsConnectionFactory connectionFactory;
+    private final NatsClock clock;
     private final Topology topology;
     private final List<Partitioning> partitioned;
     private final Provision provision;
     private final Duration wait;
     private final Duration pause;
     private volatile boolean running;
-    private volatile @Nullable Thread late;
+    private volatile @Nullable Future<?> late;
     private @Nullable String lastFailure;
     /** The request timeout, doubled after each timeout, so that a slow server eventually succeeds. */
     private Duration answerLimit;
@@ -82,6 +85,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
             Duration pause,
             Duration firstAnswer) {
         this.connectionFactory = connectionFactory;
+        this.clock = connectionFactory.getClock();
         this.topology = topology;
         this.provision = provision;
         this.wait = wait;
@@ -105,10 +109,13 @@ public final class TopologyProvisioner implements SmartLifecycle {
         if (topology.isEmpty() || provision == Provision.NONE) {
             return;
         }
-        long deadline = System.nanoTime() + wait.toNanos();
+        long deadline = clock.deadlineAfter(wait);
         CompletableFuture<Connection> connected = connectionFactory.whenConnected();
         try {
-            provisionUntil(deadline, connected.get(wait.toNanos(), TimeUnit.NANOSECONDS));
+            if (!clock.awaitDone(deadline, connected)) {
+                throw new TimeoutException();
+            }
+            provisionUntil(deadline, connected.get());
         } catch (TimeoutException e) {
             log.warn(
                     "Declared streams and consumers are provisioned in the background: after {} ms {}",
@@ -132,7 +139,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
 
     private void provisionUntil(long deadline, Connection connection) throws TimeoutException, InterruptedException {
         while (true) {
-            Duration left = longer(Duration.ofNanos(deadline - System.nanoTime()), SHORTEST_ANSWER);
+            Duration left = longer(clock.timeUntil(deadline), SHORTEST_ANSWER);
             try {
                 provision(connection, shorter(left, answerLimit));
                 return;
@@ -140,11 +147,11 @@ public final class TopologyProvisioner implements SmartLifecycle {
                 if (!isPassing(e)) {
                     throw e;
                 }
-                if (System.nanoTime() + SHORT_PAUSE.toNanos() >= deadline) {
+                if (clock.timeUntil(deadline).compareTo(SHORT_PAUSE) <= 0) {
                     throw new TimeoutException(e.getMessage());
                 }
                 log.info("{}; trying again", e.getMessage());
-                Thread.sleep(SHORT_PAUSE.toMillis());
+                clock.sleep(SHORT_PAUSE);
             }
         }
     }
@@ -156,10 +163,9 @@ public final class TopologyProvisioner implements SmartLifecycle {
 
     private void provisionInBackground() {
         Preparation first = connectionFactory.prepare();
-        Thread thread = new Thread(() -> provisionLate(first), "nats-provision-" + connectionFactory.getName());
-        thread.setDaemon(true);
-        late = thread;
-        thread.start();
+        FutureTask<Boolean> task = new FutureTask<>(() -> provisionLate(first), true);
+        late = task;
+        clock.execute("nats-provision-" + connectionFactory.getName(), task);
     }
 
     private void provisionLate(Preparation first) {
@@ -169,7 +175,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
             first.run(() -> done.complete(isDone(connection)));
             boolean isDone = done.join();
             while (running && !isDone) {
-                Thread.sleep(pause.toMillis());
+                clock.sleep(pause);
                 isDone = isDone(connectionFactory.whenConnected().get());
             }
         } catch (InterruptedException e) {
@@ -309,10 +315,10 @@ public final class TopologyProvisioner implements SmartLifecycle {
     @Override
     public void stop() {
         running = false;
-        Thread thread = late;
+        Future<?> task = late;
         late = null;
-        if (thread != null) {
-            thread.interrupt();
+        if (task != null) {
+            task.cancel(true);
         }
     }
 

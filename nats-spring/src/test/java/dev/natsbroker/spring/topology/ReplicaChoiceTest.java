@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.NatsClock;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.impl.NatsMessage;
@@ -28,7 +29,7 @@ class ReplicaChoiceTest {
     private int create(int knownServers, int refusals, int code, String description) throws Exception {
         String answer =
                 "{\"error\":{\"code\":400,\"err_code\":%d,\"description\":\"%s\"}}".formatted(code, description);
-        return new ReplicaChoice(true, knownServers, Duration.ZERO).create("ORDERS", replicas -> {
+        return new ReplicaChoice(true, knownServers, Duration.ZERO, NatsClock.system()).create("ORDERS", replicas -> {
             asked.add(replicas);
             if (replicas > 1 && asked.size() <= refusals) {
                 new StreamInfo(NatsMessage.builder()

@@ -180,7 +180,7 @@ class TopologyProvisionerTest {
         ConsumerConfiguration consumer = jetStream.getConsumerInfo(name, "C").getConsumerConfiguration();
         assertThat(consumer.getAckWait()).isEqualTo(Duration.ofSeconds(12));
         assertThat(consumer.getMaxDeliver()).isEqualTo(7);
-        assertThat(consumer.getFilterSubjects()).containsExactly(name + ".c");
+        assertThat(consumer.getFilterSubjects()).containsExactly(name + ".a", name + ".b", name + ".c");
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.natsbroker.test.NatsTestClock;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Subscription;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
@@ -78,6 +79,31 @@ class PolledConsumerTest {
         assertThat(List.of(first, second, third)).containsExactly(true, true, false);
         assertThat(handled).containsExactly("1", "2");
         nats.awaitIdle(LIMIT);
+    }
+
+    @Test
+    void shouldLeaveTheDestinationOfAnotherReleaseToIt() throws Exception {
+        JetStreamManagement streams = fixture.jetStream().execute(Connection::jetStreamManagement);
+        streams.addStream(
+                StreamConfiguration.builder().name("MOVED").subjects("moved.*").build());
+        properties.getExtension().setDurableName("mover");
+        bind("moved.old");
+        streams.updateConsumer(
+                "MOVED",
+                ConsumerConfiguration.builder(
+                                streams.getConsumerInfo("MOVED", "mover").getConsumerConfiguration())
+                        .filterSubjects("moved.old", "moved.new")
+                        .build());
+        fixture.send("moved.new").send(message("new"));
+        fixture.send("moved.old").send(message("old"));
+
+        source.poll(message -> handled.add(text(message)));
+
+        assertThat(handled).containsExactly("old");
+        await().until(() -> !fixture.jetStream()
+                .fetch("MOVED", "mover", 1, Duration.ZERO, byte[].class)
+                .isEmpty());
+        streams.deleteStream("MOVED");
     }
 
     @Test

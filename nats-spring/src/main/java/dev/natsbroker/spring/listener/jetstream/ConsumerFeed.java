@@ -1,12 +1,13 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
-import dev.natsbroker.spring.listener.jetstream.consumer.OrderWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.Recovery;
+import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
+import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.source.Capacity;
 import dev.natsbroker.spring.listener.jetstream.source.MessageSource;
 import dev.natsbroker.spring.listener.jetstream.source.OrderedSource;
@@ -76,7 +77,8 @@ final class ConsumerFeed implements Recovery.Target {
     private final @Nullable DeadLetterPublisher deadLetters;
     private final ServerDeadLetters serverDeadLetters;
     private final Recovery recovery;
-    private final @Nullable OrderWatch orderWatch;
+    private final ConsumerWatch consumerWatch;
+    private final WaitingMessages waiting;
     private final ReentrantLock lock = new ReentrantLock();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile @Nullable MaxDeliveriesWatch deadLetterWatch;
@@ -98,7 +100,7 @@ final class ConsumerFeed implements Recovery.Target {
         this.connection = shared.connection();
         this.position = parts.positions().apply(consumer.stream());
         this.batches = shared.handlers().batch() != null;
-        this.provisioner = JetStreamConsumption.provisioner(connection, consumer, settings, batches);
+        this.provisioner = JetStreamConsumption.provisioner(connection, consumer, settings, shared.handlers());
         this.deadLetters = settings.deadLetterSubject() == null
                 ? null
                 : new DeadLetterPublisher(
@@ -110,12 +112,12 @@ final class ConsumerFeed implements Recovery.Target {
                 partition == null ? parts.executor() : partition.executor(),
                 connection,
                 this);
-        this.orderWatch = consumer.orderByKey() || consumer.orderByToken() != null
-                ? new OrderWatch(
-                        provisioner,
-                        Producers.schedulerOf(connection),
-                        () -> recovery.begin("it no longer keeps the order"))
-                : null;
+        this.waiting = new WaitingMessages(provisioner, parts.clock());
+        this.consumerWatch = new ConsumerWatch(
+                provisioner,
+                parts.clock(),
+                this::follow,
+                () -> recovery.begin("it no longer is what the listener has declared"));
         this.failures = new Failures(
                 settings,
                 deadLetters,
@@ -128,6 +130,7 @@ final class ConsumerFeed implements Recovery.Target {
                 parts,
                 failures,
                 position,
+                new OfOtherReleases(),
                 partition == null ? null : new PartitionCheck(parts, partition.of(), partition.number()));
     }
 
@@ -205,12 +208,25 @@ final class ConsumerFeed implements Recovery.Target {
         if (batches && !isOneAtATime) {
             BatchLimits.check(info, settings);
         }
+        consumerWatch.begin(info);
+        waiting.open(info);
         serverDeadLetters.note(info);
         shared.handlers().use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
         ackWait = Collections.min(ackWaits(configuration));
         deliverSubject = configuration.getDeliverSubject();
         intake.use(configuration, Collections.max(ackWaits(configuration)));
+    }
+
+    /** Adapts to what another release or an operator has changed. */
+    private void follow(ConsumerInfo info) {
+        failures.setMaxDeliver(info.getConsumerConfiguration().getMaxDeliver());
+        Duration shortest = Collections.min(ackWaits(info.getConsumerConfiguration()));
+        if (!shortest.equals(ackWait) && isOpen()) {
+            ackWait = shortest;
+            shared.run().opened();
+        }
+        waiting.follow(info);
     }
 
     private static List<Duration> ackWaits(ConsumerConfiguration configuration) {
@@ -262,6 +278,7 @@ final class ConsumerFeed implements Recovery.Target {
                 shared.handling().hold(intake);
                 open.close();
                 intake.giveBack();
+                waiting.close();
             }
         } finally {
             lock.unlock();
@@ -288,6 +305,7 @@ final class ConsumerFeed implements Recovery.Target {
 
     /** Called after {@link #end} and {@link #close}. */
     void stopWatching() {
+        waiting.close();
         MaxDeliveriesWatch watch = deadLetterWatch;
         if (watch != null) {
             watch.close();
@@ -312,8 +330,8 @@ final class ConsumerFeed implements Recovery.Target {
         MessageSource open = source;
         if (open != null) {
             open.tick(nowNanos);
-            if (orderWatch != null) {
-                orderWatch.tick();
+            if (consumer.mode() != DeliveryMode.ORDERED) {
+                consumerWatch.tick();
             }
         }
     }
@@ -341,7 +359,7 @@ final class ConsumerFeed implements Recovery.Target {
         }
         ConsumerInfo info = provisioner.find();
         return info != null
-                && provisioner.keepsOrder(info)
+                && provisioner.isUsable(info)
                 && Objects.equals(info.getConsumerConfiguration().getDeliverSubject(), deliverSubject);
     }
 
@@ -352,7 +370,8 @@ final class ConsumerFeed implements Recovery.Target {
         if (failure != null || open == null) {
             return failure;
         }
-        String ofSource = open.problem();
+        String holdup = waiting.problem();
+        String ofSource = holdup == null ? open.problem() : holdup;
         return ofSource == null ? intake.problem() : ofSource;
     }
 
@@ -360,6 +379,24 @@ final class ConsumerFeed implements Recovery.Target {
     @Nullable
     String orderedConsumer() {
         return source instanceof OrderedSource ordered ? ordered.name() : null;
+    }
+
+    private final class OfOtherReleases implements Intake.OtherReleases {
+        @Override
+        public boolean takeUnasked(Delivery delivery) {
+            return waiting.takeIfUnasked(delivery.message());
+        }
+
+        @Override
+        public boolean takeFailed(Delivery delivery) {
+            if (failures.isLast(delivery)) {
+                consumerWatch.ask(); // it may have waited, while another instance has lifted the limit
+            }
+            HandlerSelector selector = shared.handlers().selector();
+            return selector != null
+                    && selector.hasNoMethodFor(delivery.message())
+                    && waiting.takeIfClaimed(delivery.message());
+        }
     }
 
     /** Receives messages from a source. */

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.jetstream.HandlerRoutes.ByClass;
 import dev.natsbroker.spring.listener.jetstream.HandlerRoutes.ByName;
+import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.listener.method.UnreadablePayloadException;
@@ -14,6 +15,8 @@ import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
@@ -104,6 +107,27 @@ public final class HandlerSelector {
     /** All methods. */
     public List<HandlerMethod> methods() {
         return methods;
+    }
+
+    ClaimedMethods claims() {
+        Set<String> claims = new TreeSet<>();
+        byName.forEach(
+                route -> claims.add(route.subject().subject() + (route.type() == null ? "" : " " + route.type())));
+        byClass.forEach(route -> claims.add("> " + route.payload().getSimpleName()));
+        if (defaultMethod != null) {
+            claims.add(">");
+        }
+        return new ClaimedMethods(claims);
+    }
+
+    /** A payload of a class that only another release knows is unreadable. */
+    boolean hasNoMethodFor(Message message) {
+        try {
+            select(message);
+            return false;
+        } catch (RuntimeException e) {
+            return e instanceof InvalidMessageException || e instanceof UnreadablePayloadException;
+        }
     }
 
     /** @throws InvalidMessageException if no method takes the message */

@@ -25,6 +25,7 @@ final class Intake {
     private final boolean acknowledged;
     private final Counters counters;
     private final Failures failures;
+    private final OtherReleases otherReleases;
     private final Delivery.DeliverySettings deliverySettings;
     private final Queue<ListenerDelivery> parked = new ConcurrentLinkedQueue<>();
 
@@ -40,6 +41,15 @@ final class Intake {
     private volatile State state = State.CLOSED;
     private volatile boolean hasLeftForNextStart;
 
+    /** Takes over the deliveries that are for another release of the application. Its methods return whether it has. */
+    interface OtherReleases {
+        /** If the listener has not asked for the subject. */
+        boolean takeUnasked(Delivery delivery);
+
+        /** If the delivery has failed for lack of a method that another release has. May block. */
+        boolean takeFailed(Delivery delivery);
+    }
+
     /** Determines what happens to an incoming message. */
     enum State {
         /** The message is passed to the handlers. */
@@ -54,15 +64,21 @@ final class Intake {
             JetStreamConsumption.Parts parts,
             Failures failures,
             StreamPosition position,
+            OtherReleases otherReleases,
             @Nullable PartitionCheck check) {
         this.settings = parts.settings();
         this.acknowledged = JetStreamConsumption.isAcknowledged(parts.consumer(), settings);
         this.counters = parts.counters();
         this.failures = failures;
+        this.otherReleases = otherReleases;
         this.position = parts.consumer().mode() == DeliveryMode.ORDERED ? position : null;
         this.check = check;
         this.deliverySettings = new Delivery.DeliverySettings(
                 acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated, parts.clock());
+    }
+
+    OtherReleases otherReleases() {
+        return otherReleases;
     }
 
     Failures failures() {

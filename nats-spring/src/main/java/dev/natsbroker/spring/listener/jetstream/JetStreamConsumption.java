@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
+import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
@@ -97,14 +98,16 @@ final class JetStreamConsumption {
     }
 
     static ConsumerProvisioner provisioner(
-            Connection connection, ConsumerSettings consumer, ListenerSettings settings, boolean batches) {
+            Connection connection, ConsumerSettings consumer, ListenerSettings settings, Worker.Handlers handlers) {
+        HandlerSelector selector = handlers.selector();
         AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
         return new ConsumerProvisioner(
                 connection,
                 consumer.declared(ackPolicy),
                 settings.jetStreamOptions(),
                 settings.deadLetterSubject(),
-                batches ? BatchLimits.maxAckPendingFor(settings) : null);
+                handlers.batch() == null ? null : BatchLimits.maxAckPendingFor(settings),
+                selector == null ? ClaimedMethods.NONE : selector.claims());
     }
 
     /**

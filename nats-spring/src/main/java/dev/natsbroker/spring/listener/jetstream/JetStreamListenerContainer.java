@@ -7,6 +7,8 @@ import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerObservation;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
+import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
 import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
@@ -50,11 +52,12 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
 
     private final ConsumerSettings consumer;
     private final ListenerSettings settings;
-    private final Worker.Handlers handlers;
+
     private final Counters numbers = new Counters(counters);
     private final Map<String, StreamPosition> positions = new ConcurrentHashMap<>();
     private final FailedMessages failedMessages = new FailedMessages();
     private final ListenerLag lag;
+    private Worker.Handlers handlers;
     private StreamDefinitions streams = StreamDefinitions.NONE;
     private Executor executor;
     private ScheduledExecutorService scheduler = ListenerScheduler.create();
@@ -135,6 +138,16 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         this.scheduler = scheduler;
     }
 
+    /**
+     * Tells it by which selector its handler chooses a method.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void setSelector(HandlerSelector selector) {
+        handlers = new Worker.Handlers(handlers.single(), handlers.batch(), selector);
+    }
+
     /** Sets the observation for message processing; none by default. */
     public void setObservation(ListenerObservation observation) {
         this.observation = observation;
@@ -159,10 +172,37 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         lag.follow(consumed);
         if (consumer.mode() != DeliveryMode.ORDERED) {
             for (String stream : consumed) {
-                JetStreamConsumption.provisioner(connection, consumer.on(stream), settings, handlers.batch() != null)
+                JetStreamConsumption.provisioner(connection, consumer.on(stream), settings, handlers)
                         .consumer();
             }
         }
+    }
+
+    /**
+     * For a caller that fetches the messages of this listener's consumer itself, from its stream or from one partition. Blocks.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public WaitingMessages openWaitingMessages(String stream) {
+        ConsumerProvisioner provisioner = JetStreamConsumption.provisioner(
+                getConnectionFactory().getConnection(), consumer.on(stream), settings, handlers);
+        WaitingMessages waiting =
+                new WaitingMessages(provisioner, getConnectionFactory().getClock());
+        waiting.open(provisioner.consumer());
+        return waiting;
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public ConsumerSettings getConsumerSettings() {
+        return consumer;
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public ListenerSettings getListenerSettings() {
+        return settings;
     }
 
     /** A listener that has never run has not looked for partitions, but its application may know of them. */

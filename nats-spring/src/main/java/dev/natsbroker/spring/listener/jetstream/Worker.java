@@ -90,10 +90,11 @@ final class Worker implements Runnable {
         this.listener = listener;
     }
 
-    /** Either a message handler or a batch handler. */
+    /** Either a message handler or a batch handler; with a selector if the listener is a class. */
     record Handlers(
             @Nullable JetStreamMessageHandler single,
-            @Nullable JetStreamBatchHandler batch) {
+            @Nullable JetStreamBatchHandler batch,
+            @Nullable HandlerSelector selector) {
 
         /** The arguments of a method are marked when they are resolved, which most methods never need. */
         Handlers {
@@ -108,6 +109,10 @@ final class Worker implements Runnable {
                     many.onMessages(messages, ack);
                 };
             }
+        }
+
+        Handlers(@Nullable JetStreamMessageHandler single, @Nullable JetStreamBatchHandler batch) {
+            this(single, batch, null);
         }
 
         /** Called before the consumer's first message. */
@@ -236,14 +241,14 @@ final class Worker implements Runnable {
         return hasWaitedForSchema;
     }
 
-    /** Settles a message that is left for the next start, only awaits its dead letter, or is in the wrong partition; returns whether it was one. */
+    /** Settles a message that is left for the next start or another release, only awaits its dead letter, or is in the wrong partition; returns whether it was one. */
     private boolean isKeptFromHandler(ListenerDelivery delivery) {
         Intake intake = delivery.intake();
         if (intake.hasLeftForNextStart()) {
             intake.leaveForNextStart(delivery);
             return true;
         }
-        if (intake.failures().giveUpAgain(delivery)) {
+        if (intake.otherReleases().takeUnasked(delivery) || intake.failures().giveUpAgain(delivery)) {
             return true;
         }
         RuntimeException objection = intake.objectionTo(delivery.message());
@@ -428,7 +433,7 @@ final class Worker implements Runnable {
                     delivery,
                     failure.toString());
             delivery.giveBack();
-        } else {
+        } else if (!delivery.intake().otherReleases().takeFailed(delivery)) {
             delivery.intake().failures().failed(delivery, failure);
         }
     }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.JetStreamNotEnabledException;
 import dev.natsbroker.spring.core.StreamNotFoundException;
+import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.TopologyException;
@@ -45,7 +46,8 @@ class ConsumerProvisionerTest {
                         settings.build().declared(AckPolicy.Explicit),
                         JetStreamOptions.defaultOptions(),
                         null,
-                        null)
+                        null,
+                        ClaimedMethods.NONE)
                 .consumer();
     }
 
@@ -157,7 +159,7 @@ class ConsumerProvisionerTest {
 
         // then
         assertThat(updated.getMaxAckPending()).isEqualTo(20);
-        assertThat(updated.getFilterSubjects()).containsExactly(fixture.subject("b"));
+        assertThat(updated.getFilterSubjects()).containsExactly(fixture.subject("a"), fixture.subject("b"));
         assertThat(updated.getAckWait()).isEqualTo(Duration.ofSeconds(5));
         assertThatThrownBy(() -> provision(consumerSettings()
                         .filterSubjects(fixture.subject("b"))

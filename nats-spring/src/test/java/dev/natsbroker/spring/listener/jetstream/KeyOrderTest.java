@@ -7,15 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.ManualScheduler;
-import dev.natsbroker.spring.client.producer.Producer;
-import dev.natsbroker.spring.client.producer.Producers;
-import dev.natsbroker.spring.client.producer.PublishCounts;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.KeyOrder;
-import dev.natsbroker.spring.listener.jetstream.consumer.OrderWatch;
-import dev.natsbroker.spring.partition.PartitionRoutes;
 import dev.natsbroker.spring.topology.Provision;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -97,23 +92,15 @@ class KeyOrderTest {
     void shouldStopWhenItsConsumerLosesTheOrder() throws Exception {
         // given
         ManualScheduler clock = new ManualScheduler();
-        NatsConnectionFactory connections = nats.connectionFactory();
-        Producers.start(
-                connections.getConnection(),
-                new Producer.Settings(
-                        JetStreamOptions.defaultOptions(),
-                        clock,
-                        new PublishCounts("test"),
-                        false,
-                        new PartitionRoutes()));
+        NatsConnectionFactory connections = nats.connectionFactory(clock);
         fixture.createStream();
         JetStreamListenerContainer listener =
                 fixture.container(connections, consumer().orderByKey(true), fixture.settings(), (message, ack) -> {});
         listener.start();
 
         // when
-        update(consumer().maxAckPending(10));
-        clock.advance(OrderWatch.INTERVAL);
+        provision(consumer().maxAckPending(10).provision(Provision.OVERWRITE));
+        clock.advance(ConsumerWatch.INTERVAL);
 
         // then
         await().until(() ->

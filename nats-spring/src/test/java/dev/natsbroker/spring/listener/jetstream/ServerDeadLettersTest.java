@@ -100,7 +100,7 @@ class ServerDeadLettersTest {
 
         startFailing(provision, fixture.deadLetters());
 
-        assertThat(inForce()).isEqualTo(provision == Provision.UPDATE ? fixture.deadLetters() : null);
+        assertThat(inForce()).isEqualTo(provision.mayUpdate() ? fixture.deadLetters() : null);
         assertOneDeadLetter();
     }
 

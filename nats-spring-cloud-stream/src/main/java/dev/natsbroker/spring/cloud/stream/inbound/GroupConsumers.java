@@ -49,7 +49,7 @@ final class GroupConsumers {
     }
 
     /** Creates the consumer if it is missing, so that it receives messages published from now on. Blocks until the server responds. */
-    void provision(GroupConsumer consumer) {
+    JetStreamListenerContainer provision(GroupConsumer consumer) {
         JetStreamListenerEndpoint endpoint = consumer.endpoint(consumer.name());
         // With the server's dead letters, a polled message that the application rejects would become one.
         endpoint.setSettings(settings -> settings.deadLetterSubject(null));
@@ -60,6 +60,7 @@ final class GroupConsumers {
             container.provision();
             return true;
         });
+        return container;
     }
 
     /** Lets {@code container} recreate the binder's stream if it is deleted. */

@@ -6,10 +6,13 @@ import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.ReceivedMessage;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.JetStreamInboundMessage;
+import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
 import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
@@ -22,11 +25,17 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SERVERS_ACK_WAIT = Duration.ofSeconds(30);
 
+    /** So many messages of another release are passed in one poll. */
+    private static final int SKIPPED_MAX = 2_000;
+
     private final GroupConsumer consumer;
     private final GroupConsumers consumers;
     private final JetStreamOperations jetStream;
     private final PolledMessages inWork;
     private final InboundMessages messages;
+    /** By stream or partition. Empty unless the binding names its consumer: any other name has the destination, which no release can change. */
+    private final Map<String, WaitingMessages> waiting = new ConcurrentHashMap<>();
+
     private volatile boolean running;
     private volatile boolean deletesTerminated;
 
@@ -50,7 +59,11 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     }
 
     private void provision() {
-        consumers.provision(consumer);
+        JetStreamListenerContainer provisioned = consumers.provision(consumer);
+        if (consumer.properties().getDurableName() != null) {
+            waiting.values().forEach(WaitingMessages::close);
+            consumers.streamsOf(consumer).forEach(each -> waiting.put(each, provisioned.openWaitingMessages(each)));
+        }
         String stream = consumers.streamsOf(consumer).get(0);
         Duration ackWait = jetStream.<@Nullable Duration>execute(connection -> connection
                 .jetStreamManagement()
@@ -70,6 +83,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     public void stop() {
         running = false;
         inWork.end();
+        waiting.values().forEach(WaitingMessages::close);
         consumers.remove(consumer);
     }
 
@@ -84,8 +98,19 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
             return null;
         }
         inWork.forgetThoseOfCurrentThread();
+        waiting.values().forEach(WaitingMessages::followIfDue);
         List<ReceivedMessage<byte[]>> fetched = fetch();
+        for (int left = SKIPPED_MAX;
+                !fetched.isEmpty() && isLeftToOtherRelease(fetched.get(0).getMessage());
+                left--) {
+            fetched = left == 0 ? List.of() : fetch();
+        }
         return fetched.isEmpty() ? null : message(fetched.get(0).getMessage());
+    }
+
+    private boolean isLeftToOtherRelease(io.nats.client.Message fetched) {
+        WaitingMessages others = waiting.get(fetched.metaData().getStream());
+        return others != null && others.takeIfUnasked(fetched);
     }
 
     private List<ReceivedMessage<byte[]>> fetch() {

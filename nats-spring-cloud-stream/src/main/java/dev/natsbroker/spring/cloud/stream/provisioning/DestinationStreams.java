@@ -176,7 +176,7 @@ final class DestinationStreams {
         if (existing == null) {
             return streams.provision(definition(wish));
         }
-        if (wish.provision() != Provision.UPDATE) {
+        if (!wish.provision().mayUpdate()) {
             throw new ProvisioningException("Stream '" + wish.name() + "' has the subjects "
                     + existing.getConfiguration().getSubjects() + ", not destination '" + wish.subject()
                     + "'; add it, name another stream by the binding's property 'stream', or set provision to update");

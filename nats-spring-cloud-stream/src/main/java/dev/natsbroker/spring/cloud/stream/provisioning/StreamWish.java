@@ -53,6 +53,6 @@ record StreamWish(
     }
 
     boolean mayCreate() {
-        return provision == Provision.CREATE || provision == Provision.UPDATE;
+        return provision.mayCreate();
     }
 }

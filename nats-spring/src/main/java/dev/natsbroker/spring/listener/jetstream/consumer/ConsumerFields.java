@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.topology.BrokerMetadata;
+import dev.natsbroker.spring.topology.ConsumerMetadata;
 import dev.natsbroker.spring.topology.Difference;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps listener settings to consumer configuration fields, using the server's field names. */
 final class ConsumerFields {
+    /** Metadata that tells the order of all messages from an order by key on a server that knew no parallel keys. */
+    static final String ONE_AT_A_TIME = "spring.one_at_a_time";
+
     private ConsumerFields() {}
 
     /** Applies the listener's settings to {@code builder}, leaving other fields unchanged. */
@@ -51,6 +55,39 @@ final class ConsumerFields {
             builder.deliverGroup(deliverGroup(wanted));
         }
         applyOrder(wanted, builder);
+        if (wanted.isOneAtATime() && wanted.provision().mayUpdate()) {
+            builder.metadata(ConsumerMetadata.with(builder.build(), ONE_AT_A_TIME, "true")
+                    .getMetadata());
+        }
+    }
+
+    /** Removes the order that only other releases have asked for. */
+    static ConsumerConfiguration withoutOtherOrder(ListenerConsumer wanted, ConsumerConfiguration existing) {
+        BrokerMetadata rule = BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT;
+        ConsumerConfiguration rest = ConsumerMetadata.with(existing, ONE_AT_A_TIME, null);
+        if (KeyOrder.parse(rule.configured(rest.getMetadata())) != null) {
+            rest = ConsumerMetadata.with(rest, rule.key(), null);
+        }
+        if (!wanted.orderByKey() && BrokerMetadata.PARALLEL_KEYS.configured(rest.getMetadata()) != null) {
+            return ConsumerConfiguration.builder(rest)
+                    .maxAckPending(MessageKeyOrder.maxAckPendingOf(rest))
+                    .metadata(BrokerMetadata.PARALLEL_KEYS.without(rest.getMetadata()))
+                    .build();
+        }
+        return rest;
+    }
+
+    /** Whether the consumer cannot keep both its present order and the wanted one. */
+    static boolean hasOtherOrder(ListenerConsumer wanted, ConsumerConfiguration existing) {
+        KeyOrder present =
+                KeyOrder.parse(BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT.configured(existing.getMetadata()));
+        KeyOrder own = KeyOrder.of(wanted);
+        if (own == null) {
+            return wanted.orderByKey() && present != null;
+        }
+        return present == null
+                ? BrokerMetadata.PARALLEL_KEYS.configured(existing.getMetadata()) != null
+                : own.and(present) == null;
     }
 
     /** A consumer has one kind of order, and {@link MessageKeyOrder} changes the meaning of {@code max_ack_pending}. */

@@ -65,7 +65,7 @@ final class DeadLetterProvisioner {
 
     private boolean mayUpdate(ConsumerInfo info) {
         return switch (consumer.provision()) {
-            case UPDATE -> goElsewhere(info) || keepsHeaders(info.getConsumerConfiguration());
+            case UPDATE, OVERWRITE -> goElsewhere(info) || keepsHeaders(info.getConsumerConfiguration());
             case CREATE -> goElsewhere(info);
             case VALIDATE, NONE -> false;
         };

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +60,53 @@ public record KeyOrder(String filter, int wildcard) {
         return tokens;
     }
 
+    /** The rule in this value of the metadata; null unless it is one that a listener sets. */
+    static @Nullable KeyOrder parse(@Nullable String json) {
+        try {
+            List<JsonValue> rules = json == null ? null : JsonParser.parse(json).array;
+            if (rules == null || rules.size() != 1) {
+                return null;
+            }
+            String filter = JsonValueUtils.readString(rules.get(0), "filter_subject", "");
+            return IntStream.rangeClosed(1, Collections.frequency(List.of(filter.split("\\.", -1)), "*"))
+                    .mapToObj(wildcard -> new KeyOrder(filter, wildcard))
+                    .filter(rule -> rules.equals(rule.rules().array))
+                    .findFirst()
+                    .orElse(null);
+        } catch (JsonParseException e) {
+            return null;
+        }
+    }
+
+    /** Which token is the key, from 1. */
+    int position() {
+        String[] tokens = filter.split("\\.", -1);
+        return IntStream.rangeClosed(1, tokens.length)
+                .filter(i -> tokens[i - 1].equals("*"))
+                .toArray()[wildcard - 1];
+    }
+
+    /** The rule that also orders the subjects of another release; null if there is none. */
+    @Nullable
+    KeyOrder and(@Nullable KeyOrder other) {
+        try {
+            return other == null || other.position() != position()
+                    ? null
+                    : of(List.of(filter, other.filter), position());
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
     Map<String, String> addTo(@Nullable Map<String, String> metadata) {
-        return KEY.with(metadata, rules().toJson());
+        String present = KEY.configured(metadata);
+        return metadata != null && matches(present)
+                ? metadata
+                : KEY.with(
+                        metadata,
+                        Objects.requireNonNullElse(and(parse(present)), this)
+                                .rules()
+                                .toJson());
     }
 
     /** How the consumer's configuration differs from this rule; null if it does not. */
@@ -85,11 +132,8 @@ public record KeyOrder(String filter, int wildcard) {
     }
 
     private boolean matches(@Nullable String json) {
-        try {
-            return json != null && JsonParser.parse(json).equals(rules());
-        } catch (JsonParseException e) {
-            return false;
-        }
+        KeyOrder rule = parse(json);
+        return rule != null && rule.equals(and(rule));
     }
 
     private JsonValue rules() {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.topology.Provision;
+import dev.natsbroker.spring.topology.SubjectFilters;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.ReplayPolicy;
@@ -35,6 +36,15 @@ public record ListenerConsumer(
     /** The durable name, which only an ordered consumer lacks. */
     String name() {
         return Objects.requireNonNull(consumer, "consumer");
+    }
+
+    SubjectFilters subjects() {
+        return SubjectFilters.of(filterSubjects);
+    }
+
+    /** Whether it asks for the order of all messages. */
+    boolean isOneAtATime() {
+        return !orderByKey && ackPolicy != AckPolicy.None && maxAckPending != null && maxAckPending == 1;
     }
 
     String describe() {

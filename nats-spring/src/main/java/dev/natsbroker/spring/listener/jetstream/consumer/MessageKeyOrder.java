@@ -2,7 +2,6 @@ package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.topology.BrokerMetadata;
-import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.AckPolicy;
@@ -66,7 +65,9 @@ public final class MessageKeyOrder {
         String configured = KEYS.configured(configuration.getMetadata());
         boolean isOutdated = configured == null || (consumer.maxAckPending() != null && !configured.equals(keys));
         ConsumerInfo info = existing;
-        if (isOutdated && consumer.provision() == Provision.UPDATE) {
+        if (isOutdated
+                && consumer.provision().mayUpdate()
+                && !configuration.getMetadata().containsKey(ConsumerFields.ONE_AT_A_TIME)) {
             try {
                 info = jetStream.updateConsumer(consumer.stream(), withKeys(configuration));
             } catch (JetStreamApiException e) {
@@ -76,7 +77,7 @@ public final class MessageKeyOrder {
         if (KEYS.inForce(info.getConsumerConfiguration().getMetadata()) == null) {
             log.warn(
                     "The {} keeps the order of each key by delivering one message at a time. Keys are delivered in parallel only by a"
-                            + " server that applies the metadata {}, which provision UPDATE sets",
+                            + " server that applies the metadata {}, which provision UPDATE sets, or OVERWRITE after maxAckPending = 1",
                     consumer.describe(),
                     KEYS.key());
         }

@@ -1,0 +1,107 @@
+package dev.natsbroker.spring.listener.jetstream.consumer;
+
+import dev.natsbroker.spring.core.JetStreamException;
+import dev.natsbroker.spring.topology.Provision;
+import dev.natsbroker.spring.topology.SkippedMessages;
+import dev.natsbroker.spring.topology.SubjectFilters;
+import dev.natsbroker.spring.topology.TopologyException;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.RetentionPolicy;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a listener has seen of its consumer's filter, and so which messages the consumer has skipped while it lacked a subject. Thread-safe. */
+final class FilterHistory {
+    private static final Logger log = LoggerFactory.getLogger(FilterHistory.class);
+
+    private final ListenerConsumer listener;
+
+    /** The last state in which the consumer had all subjects of the listener; null if it was never seen so. */
+    private volatile @Nullable ConsumerInfo intact;
+
+    private volatile @Nullable SkippedMessages skipped;
+
+    FilterHistory(ListenerConsumer listener) {
+        this.listener = listener;
+    }
+
+    /** Notes the state of the consumer, and returns whether it has lost a subject whose messages it has yet to deliver. */
+    synchronized boolean hasLoss(ConsumerInfo info) {
+        List<String> missing = missingIn(info);
+        ConsumerInfo last = intact;
+        if (skipped == null && missing.isEmpty()) {
+            intact = info;
+        } else if (last != null && !missing.isEmpty()) {
+            skipped = new SkippedMessages(missing, last.getDelivered().getStreamSequence());
+        }
+        return skipped != null;
+    }
+
+    /** Called when the consumer was created again. */
+    synchronized void forget() {
+        intact = null;
+        skipped = null;
+    }
+
+    /** Called before an update gives the consumer the listener's subjects. */
+    void beforeUpdate(JetStreamManagement jetStream, ConsumerInfo info, boolean overwrites)
+            throws IOException, JetStreamApiException {
+        List<String> missing = missingIn(info);
+        if (missing.isEmpty() || hasLoss(info)) {
+            return;
+        }
+        if (isWorkQueue(jetStream, listener.stream())) {
+            skipped = new SkippedMessages(missing, 0); // it has no handled messages that could be repeated
+            return;
+        }
+        if (!overwrites) {
+            SkippedMessages.requireNone(jetStream, info, listener.subjects());
+        }
+        log.warn(
+                "The {} gets the subjects {} from its present position on; to handle their earlier messages, replay the listener",
+                listener.describe(),
+                missing);
+    }
+
+    static boolean isWorkQueue(JetStreamManagement jetStream, String stream) throws IOException, JetStreamApiException {
+        return jetStream.getStreamInfo(stream).getConfiguration().getRetentionPolicy() == RetentionPolicy.WorkQueue;
+    }
+
+    /** Has the skipped messages delivered; fails if the consumer still lacks a subject that it has lost. */
+    void catchUp(JetStreamManagement jetStream, ConsumerInfo info) {
+        SkippedMessages owed = hasLoss(info) ? skipped : null;
+        if (owed == null) {
+            return;
+        }
+        if (!missingIn(info).isEmpty()) {
+            throw new JetStreamException(
+                    "The " + listener.describe() + " has lost the subjects " + owed.subjects()
+                            + "; give them back, or restart the listener to go on without them",
+                    0,
+                    null);
+        }
+        try {
+            owed.deliver(jetStream, info);
+        } catch (TopologyException e) {
+            if (intact != null) {
+                throw e;
+            }
+            log.warn("{}", e.getMessage()); // they are older than the listener's subjects, and stay in their work queue
+        }
+        intact = info;
+        skipped = null;
+    }
+
+    /** A listener that names no subjects and leaves its consumer to others takes whatever that has. */
+    private List<String> missingIn(ConsumerInfo info) {
+        return listener.provision() == Provision.NONE
+                        && listener.filterSubjects().isEmpty()
+                ? List.of()
+                : listener.subjects().outside(SubjectFilters.of(info.getConsumerConfiguration()));
+    }
+}

@@ -1,0 +1,61 @@
+package dev.natsbroker.spring.topology;
+
+import io.nats.client.api.ConsumerConfiguration;
+import org.apiguardian.api.API;
+
+/**
+ * A limit of a consumer that is relaxed while messages wait for another release. The metadata keeps its proper value meanwhile.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public enum RelaxedLimit {
+    /** Each time that a waiting message is returned counts as a delivery. */
+    MAX_DELIVER("spring.max_deliver", -1),
+
+    /** Waiting messages are unacknowledged, and would soon hold up all others. */
+    MAX_ACK_PENDING("spring.max_ack_pending", 100_000);
+
+    private final String key;
+    private final long relaxed;
+
+    RelaxedLimit(String key, long relaxed) {
+        this.key = key;
+        this.relaxed = relaxed;
+    }
+
+    /** The configuration with the proper values of all limits. */
+    public static ConsumerConfiguration restoreAll(ConsumerConfiguration consumer) {
+        return MAX_DELIVER.restore(MAX_ACK_PENDING.restore(consumer));
+    }
+
+    /** False also if somebody has set the limit since. */
+    public boolean isIn(ConsumerConfiguration consumer) {
+        return valueIn(consumer) == relaxed
+                && consumer.getMetadata().getOrDefault(key, "").matches("\\d{1,9}");
+    }
+
+    public ConsumerConfiguration relax(ConsumerConfiguration consumer) {
+        long value = valueIn(consumer);
+        return value <= 0 || value == relaxed
+                ? consumer
+                : set(ConsumerMetadata.with(consumer, key, Long.toString(value)), relaxed);
+    }
+
+    private ConsumerConfiguration restore(ConsumerConfiguration consumer) {
+        return isIn(consumer)
+                ? set(
+                        ConsumerMetadata.with(consumer, key, null),
+                        Long.parseLong(consumer.getMetadata().getOrDefault(key, "")))
+                : consumer;
+    }
+
+    private long valueIn(ConsumerConfiguration consumer) {
+        return this == MAX_DELIVER ? consumer.getMaxDeliver() : consumer.getMaxAckPending();
+    }
+
+    private ConsumerConfiguration set(ConsumerConfiguration consumer, long value) {
+        ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder(consumer);
+        return (this == MAX_DELIVER ? builder.maxDeliver(value) : builder.maxAckPending(value)).build();
+    }
+}

@@ -1,0 +1,278 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import static dev.natsbroker.spring.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.ManualScheduler;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
+import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
+import dev.natsbroker.spring.topology.Provision;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StreamConfiguration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a listener does when its consumer has other subjects or settings than it has declared. */
+@Tag("full")
+class ChangedConsumerTest {
+    @RegisterExtension
+    static final BrokerFixture nats = new BrokerFixture();
+
+    @RegisterExtension
+    final JetStreamFixture fixture = new JetStreamFixture(nats);
+
+    private final ManualScheduler time = new ManualScheduler();
+    private final Queue<String> handled = new ConcurrentLinkedQueue<>();
+
+    private ConsumerSettings.Builder release(String... events) {
+        return fixture.consumerSettings()
+                .provision(Provision.UPDATE)
+                .filterSubjects(Stream.of(events).map(fixture::subject).toArray(String[]::new));
+    }
+
+    private JetStreamListenerContainer listener(ConsumerSettings.Builder release) {
+        return fixture.container(
+                nats.connectionFactory(time),
+                release,
+                fixture.settings(),
+                (message, ack) -> handled.add(JetStreamFixture.text(message)));
+    }
+
+    private JetStreamListenerContainer start(ConsumerSettings.Builder release) {
+        JetStreamListenerContainer listener = listener(release);
+        listener.start();
+        return listener;
+    }
+
+    private void publish(String... events) throws Exception {
+        for (String event : events) {
+            fixture.publish(event, event);
+        }
+    }
+
+    private ConsumerConfiguration consumer() throws Exception {
+        return fixture.consumerInfo().getConsumerConfiguration();
+    }
+
+    /** As an operator does, or the starter of 0.5.0. */
+    private void edit(UnaryOperator<ConsumerConfiguration.Builder> change) throws Exception {
+        fixture.management()
+                .updateConsumer(
+                        fixture.stream(),
+                        change.apply(ConsumerConfiguration.builder(consumer())).build());
+    }
+
+    private void narrowTo(String event) throws Exception {
+        edit(consumer -> consumer.filterSubject(fixture.subject(event)));
+    }
+
+    private void passTimeUntil(Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(100)).until(() -> {
+            time.advance(ConsumerWatch.INTERVAL);
+            return condition.call();
+        });
+    }
+
+    private void createWorkQueue() throws Exception {
+        fixture.management()
+                .addStream(StreamConfiguration.builder(fixture.streamConfiguration())
+                        .retentionPolicy(RetentionPolicy.WorkQueue)
+                        .build());
+    }
+
+    @Test
+    void shouldGoBackForASubjectThatWasTakenAway() throws Exception {
+        fixture.createStream();
+        publish("first");
+        start(release("first", "a", "b"));
+        fixture.awaitAllAcknowledged(1);
+
+        edit(consumer -> consumer.filterSubjects(fixture.subject("first"), fixture.subject("a")));
+        publish("b", "a");
+        await().until(() -> handled.contains("a"));
+
+        passTimeUntil(() -> handled.contains("b"));
+        assertThat(handled).containsOnlyOnce("first");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CREATE", "NONE"})
+    void shouldWaitForALostSubjectIfItMayNotUpdate(Provision provision) throws Exception {
+        fixture.createStream();
+        listener(release("a", "b")).provision();
+        JetStreamListenerContainer listener = start(release("a", "b").provision(provision));
+
+        narrowTo("a");
+        publish("b", "a");
+        passTimeUntil(() -> String.valueOf(listener.getProblem()).contains(fixture.subject("b")));
+        edit(consumer -> consumer.filterSubjects(fixture.subject("a"), fixture.subject("b")));
+
+        await().until(() -> handled.contains("b") && listener.getProblem() == null);
+    }
+
+    @Test
+    void shouldNotHideALossThatNoInstanceHasSeen() throws Exception {
+        fixture.createStream();
+        listener(release("a", "b")).provision();
+        narrowTo("a");
+        listener(release("a", "b")).provision(); // nothing was skipped
+
+        narrowTo("a");
+        publish("a", "b");
+        listener(release("a").maxAckPending(50)).provision();
+
+        assertThatThrownBy(listener(release("a", "b"))::provision).hasMessageContaining("from sequence 2 on");
+        listener(release("a", "b").provision(Provision.OVERWRITE)).provision();
+    }
+
+    @Test
+    void shouldGoOnBehindManyMessagesOfADroppedSubjectUntilTheDropIsFinished() throws Exception {
+        fixture.createStream();
+        listener(release("a", "n")).provision();
+        fixture.publishNumbers(1_200);
+        publish("a");
+
+        JetStreamListenerContainer listener = start(release("a"));
+        await().until(() -> handled.contains("a"));
+        assertThat(listener.getProblem()).isNull();
+        listener(release("a").provision(Provision.OVERWRITE)).provision();
+
+        fixture.awaitAllAcknowledged(1_201);
+        passTimeUntil(() -> consumer().getMaxAckPending() == 1_000);
+        assertThat(handled).containsExactly("a");
+    }
+
+    @Test
+    void shouldSayWhenAWaitingMessageHoldsUpAnOrder() throws Exception {
+        fixture.createStream();
+        listener(release("a", "b").maxAckPending(1)).provision();
+        publish("b", "a");
+
+        JetStreamListenerContainer listener = start(release("a").maxAckPending(1));
+
+        passTimeUntil(() -> listener.getProblem() != null);
+        assertThat(listener.getProblem()).contains(fixture.subject("b"), "overwrite");
+        start(release("a", "b").maxAckPending(1));
+        passTimeUntil(() -> listener.getProblem() == null && handled.size() == 2);
+        assertThat(handled).containsExactly("b", "a");
+    }
+
+    @Test
+    void shouldNotUseUpTheDeliveriesOfAWaitingMessage() throws Exception {
+        fixture.createStream();
+        listener(release("a", "b").maxDeliver(1)).provision();
+        publish("b");
+        JetStreamListenerContainer old = start(release("a").maxDeliver(1));
+        await().until(() -> fixture.consumerInfo().getDelivered().getConsumerSequence() > 3);
+        old.stop();
+
+        start(release("a", "b").maxDeliver(1).provision(Provision.CREATE));
+
+        passTimeUntil(() -> consumer().getMaxDeliver() == 1);
+        assertThat(handled).containsExactly("b");
+    }
+
+    @Test
+    void shouldLeaveADroppedSubjectOfAWorkQueueToItsNextConsumer() throws Exception {
+        createWorkQueue();
+        listener(release("a", "b")).provision();
+        publish("b", "a");
+        start(release("a"));
+        await().until(() -> handled.contains("a"));
+
+        listener(release("a").provision(Provision.OVERWRITE)).provision();
+        await().until(() -> fixture.consumerInfo().getNumAckPending() == 0);
+
+        start(ConsumerSettings.builder(fixture.stream(), "next").filterSubjects(fixture.subject("b")));
+        await().until(() -> handled.contains("b"));
+    }
+
+    @Test
+    void shouldGetTheEarlierJobsOfAnAddedSubject() throws Exception {
+        createWorkQueue();
+        publish("b", "a");
+        start(release("a"));
+        fixture.awaitAllAcknowledged(2);
+
+        start(release("a", "b"));
+
+        await().untilAsserted(() -> assertThat(handled).containsExactly("a", "b"));
+    }
+
+    @Test
+    void shouldUseTheWiderConsumerOfAnOperatorAsItIs() throws Exception {
+        fixture.createStream();
+        listener(release("a", "b").provision(Provision.CREATE)).provision();
+        publish("b");
+
+        start(release("a").provision(Provision.NONE));
+
+        await().until(() -> handled.contains("b"));
+    }
+
+    @Test
+    void shouldRecognizeItsSubjectsBeyondAscii() throws Exception {
+        fixture.createStream();
+        publish("büro");
+
+        start(release("büro"));
+
+        await().until(() -> handled.contains("büro"));
+    }
+
+    @Test
+    void shouldStopWhenThePayloadsAreTakenAway() throws Exception {
+        fixture.createStream();
+        JetStreamListenerContainer listener = start(release("a"));
+        listener(release("a").headersOnly(true)).provision();
+        assertThat(consumer().isHeadersOnly()).isFalse();
+
+        edit(consumer -> consumer.headersOnly(true));
+
+        passTimeUntil(() -> String.valueOf(listener.getProblem()).contains("headers_only"));
+    }
+
+    @Test
+    void shouldRemoveAnOrderOnlyByOverwriting() throws Exception {
+        fixture.createStream();
+        listener(release("a").maxAckPending(1)).provision();
+
+        listener(release("a").orderByKey(true)).provision();
+        assertThat(MessageKeyOrder.maxAckPendingOf(consumer())).isOne();
+        listener(release("a").orderByKey(true).provision(Provision.OVERWRITE)).provision();
+        assertThat(MessageKeyOrder.maxAckPendingOf(consumer())).isEqualTo(1_000);
+        listener(release("a").provision(Provision.OVERWRITE)).provision();
+        assertThat(consumer().getMaxAckPending()).isEqualTo(1_000);
+    }
+
+    @Test
+    void shouldEndWithTheSubjectsOfAllThatStartAtOnce() throws Exception {
+        fixture.createStream();
+        List<String> events = List.of("a", "b", "c", "d");
+        List<JetStreamListenerContainer> listeners =
+                events.stream().map(event -> listener(release(event))).toList();
+
+        listeners.stream()
+                .map(each -> CompletableFuture.runAsync(each::start, time::execute))
+                .toList()
+                .forEach(CompletableFuture::join);
+        await().until(() -> listeners.stream().allMatch(each -> each.getProblem() == null));
+        publish("a", "b", "c", "d");
+
+        passTimeUntil(() -> handled.containsAll(events));
+    }
+}
