@@ -54,8 +54,10 @@ final class JetStreamTransport implements EventExternalizationTransport {
     @Override
     public CompletableFuture<?> externalize(Object payload, RoutingTarget target) {
         String key = target.getKey() == null ? null : evaluate(target.getKey(), payload);
-        StreamMessageSpec message =
-                jetStream.to(subjectOf(payload, target, key)).payload(payload);
+        StreamMessageSpec message = jetStream
+                .to(subjectOf(payload, target, key))
+                .payload(payload)
+                .onFailure(StreamMessageSpec.OnFailure.CONTINUE);
         Map<String, Object> headers =
                 payload instanceof Message<?> own ? own.getHeaders() : configuration.getHeadersFor(payload);
         if (!(payload instanceof Message<?>)) {

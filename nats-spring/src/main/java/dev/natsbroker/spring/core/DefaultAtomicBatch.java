@@ -6,6 +6,7 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_SEQUENCE_
 
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
+import dev.natsbroker.spring.client.producer.KeyPolicy;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.partition.PartitionedMessage;
@@ -30,13 +31,16 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
     private final NatsConnectionFactory connectionFactory;
     private final PayloadConverters converters;
     private final Duration timeout;
+    private final KeyPolicy keys;
     private final List<DefaultStreamMessageSpec> messages = new ArrayList<>();
     private boolean committed;
 
-    DefaultAtomicBatch(NatsConnectionFactory connectionFactory, PayloadConverters converters, Duration timeout) {
+    DefaultAtomicBatch(
+            NatsConnectionFactory connectionFactory, PayloadConverters converters, Duration timeout, KeyPolicy keys) {
         this.connectionFactory = connectionFactory;
         this.converters = converters;
         this.timeout = timeout;
+        this.keys = keys;
     }
 
     @Override
@@ -48,6 +52,10 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
     public AtomicBatch add(String subject, Consumer<StreamMessageSpec> message) {
         DefaultStreamMessageSpec spec = new DefaultStreamMessageSpec(this, converters, subject, null);
         message.accept(spec);
+        if (spec.pausesKey()) {
+            throw new IllegalArgumentException("Message to '" + subject
+                    + "' belongs to a batch, which fails as a whole and pauses no key; leave out onFailure");
+        }
         messages.add(spec);
         return this;
     }
@@ -107,7 +115,7 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
         }
         Headers headers = headers(all.get(last), id, last + 1).put(NATS_BATCH_COMMIT_HDR, "1");
         StreamMessage commit = streamMessage(last, headers, all);
-        return PublishFailures.ackOf(producer.publish(commit), commit, producer);
+        return PublishFailures.ackOf(producer.publish(commit, keys), commit, producer);
     }
 
     private StreamMessage streamMessage(int index, Headers headers, List<OutboundMessage> all) {
@@ -115,8 +123,8 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
                 messages.get(index).subject(), headers, all.get(index).body(), Timeouts.of(timeout));
     }
 
-    private static void begin(Producer producer, StreamMessage first) {
-        PublishOutcome outcome = producer.publish(first);
+    private void begin(Producer producer, StreamMessage first) {
+        PublishOutcome outcome = producer.publish(first, keys);
         if (!(outcome instanceof PublishOutcome.Staged)) {
             PublishFailures.ackOf(outcome, first, producer);
             throw new JetStreamException(

@@ -11,6 +11,7 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_TARGET_HDR;
 
 import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.PublishAck;
@@ -32,6 +33,7 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     private @Nullable Headers headers;
     private @Nullable Duration timeout;
     private @Nullable Object payload;
+    private @Nullable OnFailure onFailure;
 
     /** Sends the completed message. */
     interface Sender {
@@ -68,7 +70,22 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     }
 
     OutboundMessage message() {
-        return OutboundMessage.to(subject, payload, headers == null || headers.isEmpty() ? null : headers, converters);
+        OutboundMessage message =
+                OutboundMessage.to(subject, payload, headers == null || headers.isEmpty() ? null : headers, converters);
+        Headers all = message.headers();
+        if (pausesKey() && (all == null || !all.containsKey(MessageKeys.WIRE_HEADER))) {
+            throw new IllegalStateException(
+                    "Message to '" + subject + "' is to pause its key if it fails, but has none; give it a key");
+        }
+        return message;
+    }
+
+    boolean hasChosenOnFailure() {
+        return onFailure != null;
+    }
+
+    boolean pausesKey() {
+        return onFailure == OnFailure.PAUSE_KEY;
     }
 
     /** Created on demand: most messages have none of their own. */
@@ -96,6 +113,12 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
         if (newHeaders != null) {
             CopiedHeaders.putAll(newHeaders, ownHeaders());
         }
+        return this;
+    }
+
+    @Override
+    public StreamMessageSpec onFailure(OnFailure choice) {
+        this.onFailure = choice;
         return this;
     }
 

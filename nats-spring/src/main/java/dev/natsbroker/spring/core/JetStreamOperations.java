@@ -29,14 +29,25 @@ public interface JetStreamOperations {
 
     /**
      * Publishes asynchronously. A stream stores the messages once and in the order of their calls, also through a reconnect or a change of
-     * leader, for which they wait up to the delivery timeout. If one fails all the same, so do the later ones with its
-     * {@linkplain StreamMessageSpec#key key}, until the application has seen that. Blocks while 4,096 messages, more for a fast stream, or
+     * leader, for which they wait up to the delivery timeout. {@link StreamMessageSpec#onFailure} says what becomes of the later
+     * messages of a key if one fails all the same. Blocks while 4,096 messages, more for a fast stream, or
      * 64 MiB await their acknowledgements, at most for the timeout.
      */
     CompletableFuture<PublishAck> publishAsync(String subject, @Nullable Object payload);
 
     /** Starts building a message with headers or options; subject and variables are as for {@link NatsOperations#to}. */
     StreamMessageSpec to(String subject, Object... variables);
+
+    /**
+     * Accepts messages with this key again, for all streams, after a failure has {@linkplain StreamMessageSpec.OnFailure#PAUSE_KEY paused} it. Those
+     * that were published behind the failure before this call still fail. Does nothing if the key is not paused, and never blocks.
+     *
+     * @since 0.6.0
+     */
+    default void resumeKey(String key) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement resumeKey; use JetStreamTemplate");
+    }
 
     /** Starts a batch of messages that the stream stores atomically; requires {@code allow_atomic} on the stream. */
     AtomicBatch atomicBatch();

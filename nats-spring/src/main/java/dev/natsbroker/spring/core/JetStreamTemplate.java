@@ -95,8 +95,13 @@ public class JetStreamTemplate implements JetStreamOperations {
     }
 
     @Override
+    public void resumeKey(String key) {
+        sender.resumeKey(key);
+    }
+
+    @Override
     public AtomicBatch atomicBatch() {
-        return new DefaultAtomicBatch(connectionFactory, converters, timeout);
+        return new DefaultAtomicBatch(connectionFactory, converters, timeout, sender.continuing());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.client.StreamMessage;
+import dev.natsbroker.spring.client.producer.KeyPause;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.PublishFailure;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
@@ -10,6 +11,7 @@ import io.nats.client.api.PublishAck;
 import java.time.Duration;
 import java.util.Objects;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the outcome of a publish into its acknowledgement, or into the exception that applications know.
@@ -25,8 +27,8 @@ public final class PublishFailures {
         if (outcome instanceof PublishOutcome.Stored stored) {
             return stored.ack();
         }
-        if (outcome instanceof PublishFailure failure && failure.chain() != null) {
-            failure.chain().notice();
+        if (outcome instanceof PublishFailure failure && failure.pause() != null) {
+            failure.pause().seen();
         }
         throw exceptionOf(outcome, message, producer);
     }
@@ -77,8 +79,13 @@ public final class PublishFailures {
                         detail != null || isInDoubt ? detail : Requests.noResponders(subject, null));
             case BEHIND_FAILURE ->
                 new JetStreamException(
-                        what + " was not stored: " + failure.why() + "; publish both again, in their order", 0, null);
+                        what + " was not stored: " + failure.why() + remedyFor(failure.pause()), 0, null);
         };
+    }
+
+    private static String remedyFor(@Nullable KeyPause pause) {
+        return (pause != null && pause.lastsUntilResumed() ? "; call resumeKey, and" : ";")
+                + " publish both again, in their order";
     }
 
     private static String storedOrNot(boolean isInDoubt) {

@@ -14,6 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public interface StreamMessageSpec {
+    /**
+     * What the failure of a message does to the later messages with its key. Those for other streams are not affected.
+     *
+     * @since 0.6.0
+     */
+    enum OnFailure {
+        /** Nothing: the message fails alone, and the later ones are stored. */
+        CONTINUE,
+        /** They fail too, until {@link JetStreamOperations#resumeKey} is called on the same template. */
+        PAUSE_KEY
+    }
+
     /** Sets the payload; empty by default. */
     StreamMessageSpec payload(@Nullable Object payload);
 
@@ -31,6 +43,19 @@ public interface StreamMessageSpec {
      */
     default StreamMessageSpec key(String key) {
         return header(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
+    }
+
+    /**
+     * Chooses what a failure of this message does to its {@linkplain #key key}. Without a choice, a blocking publish and one that gets a callback at
+     * once fail alone. Any other pauses the key until the application has asked a failed future for its result, at most for 5 seconds.
+     *
+     * @since 0.6.0
+     */
+    default StreamMessageSpec onFailure(OnFailure choice) {
+        if (choice == OnFailure.PAUSE_KEY) {
+            throw new UnsupportedOperationException(getClass().getName() + " cannot pause keys; use JetStreamTemplate");
+        }
+        return this;
     }
 
     /** Sets the message id for deduplication: within the stream's duplicate window, a second message with this id is not stored. */

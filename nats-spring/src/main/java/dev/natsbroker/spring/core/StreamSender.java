@@ -3,13 +3,15 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
-import dev.natsbroker.spring.client.producer.AwaitedFuture;
+import dev.natsbroker.spring.client.producer.KeyPolicy;
+import dev.natsbroker.spring.client.producer.KeyedFuture;
+import dev.natsbroker.spring.client.producer.PausedKeys;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
-import dev.natsbroker.spring.client.producer.PublishFailure;
 import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import io.micrometer.observation.Observation;
 import io.nats.client.api.PublishAck;
@@ -27,6 +29,9 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
     private final SendObservations observations;
     private final Executor continuations;
     private final Timeouts blocking;
+    private final PausedKeys pausedKeys = new PausedKeys();
+    private final KeyPolicy continuing = new KeyPolicy.Fixed(pausedKeys, KeyPolicy.Pause.NONE);
+    private final KeyPolicy pausing = new KeyPolicy.Fixed(pausedKeys, KeyPolicy.Pause.UNTIL_RESUMED);
     private volatile Timeouts asynchronous;
 
     StreamSender(
@@ -52,20 +57,45 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
         asynchronous = Timeouts.ofDelivery(timeout, blocking.total());
     }
 
+    void resumeKey(String key) {
+        pausedKeys.resume(MessageKeys.encode(key));
+    }
+
+    /** For messages that pause no key, and fail if theirs is paused. */
+    KeyPolicy continuing() {
+        return continuing;
+    }
+
+    private KeyPolicy policyOf(DefaultStreamMessageSpec spec) {
+        return spec.pausesKey() ? pausing : continuing;
+    }
+
+    /** A message that gets no connection has failed like any other. */
+    private Producer producerFor(DefaultStreamMessageSpec spec, StreamMessage message) {
+        try {
+            return producerOf(connections);
+        } catch (NatsException e) {
+            if (spec.pausesKey()) {
+                pausedKeys.pause(Objects.requireNonNull(message.key()), message.subject());
+            }
+            throw e;
+        }
+    }
+
     @Override
     public PublishAck send(DefaultStreamMessageSpec spec) {
         OutboundMessage message = spec.message();
         if (!observations.selectsMessage()) {
-            return publish(streamMessage(spec, message.headers(), message.body(), blocking));
+            return publish(spec, streamMessage(spec, message.headers(), message.body(), blocking));
         }
         Headers traced = new Headers(message.headers());
         return Objects.requireNonNull(observation(spec, traced)
-                .observe(() -> publish(streamMessage(spec, traced, message.body(), blocking))));
+                .observe(() -> publish(spec, streamMessage(spec, traced, message.body(), blocking))));
     }
 
-    private PublishAck publish(StreamMessage message) {
-        Producer producer = producerOf(connections);
-        return PublishFailures.ackOf(producer.publish(message), message, producer);
+    private PublishAck publish(DefaultStreamMessageSpec spec, StreamMessage message) {
+        Producer producer = producerFor(spec, message);
+        return PublishFailures.ackOf(producer.publish(message, policyOf(spec)), message, producer);
     }
 
     @Override
@@ -77,23 +107,27 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
                 ? observations.timed(NatsObservation.PUBLISH, spec.subject(), spec.template())
                 : Observation.NOOP;
         if (untraced != null) {
-            return publishAsync(streamMessage(spec, message.headers(), body, asynchronous), untraced.start());
+            return publishAsync(spec, streamMessage(spec, message.headers(), body, asynchronous), untraced.start());
         }
         Headers traced = new Headers(message.headers());
         Observation observation = observation(spec, traced).start();
-        return publishAsync(streamMessage(spec, traced, body, asynchronous), observation);
+        return publishAsync(spec, streamMessage(spec, traced, body, asynchronous), observation);
     }
 
-    private CompletableFuture<PublishAck> publishAsync(StreamMessage message, Observation observation) {
+    private CompletableFuture<PublishAck> publishAsync(
+            DefaultStreamMessageSpec spec, StreamMessage message, Observation observation) {
         Producer producer;
         try {
-            producer = producerOf(connections);
+            producer = producerFor(spec, message);
         } catch (NatsException e) {
             observation.error(e).stop();
             return CompletableFuture.failedFuture(e);
         }
-        AwaitedFuture<PublishAck> future = message.key() == null ? new AwaitedFuture<>() : new KeyedFuture<>();
-        producer.publishAsync(message, continuations, future, outcome -> {
+        CompletableFuture<PublishAck> future = message.key() == null || spec.hasChosenOnFailure()
+                ? new CompletableFuture<>()
+                : new KeyedFuture<>(pausedKeys);
+        KeyPolicy policy = future instanceof KeyedFuture<PublishAck> keyed ? keyed.policy() : policyOf(spec);
+        producer.publishAsync(message, continuations, policy, outcome -> {
             if (outcome instanceof PublishOutcome.Stored stored) {
                 try {
                     observation.stop();
@@ -105,21 +139,12 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
                 try {
                     observation.error(failure).stop();
                 } finally {
-                    fail(future, failure, outcome);
+                    // Dependent actions see a CompletionException, as for the other futures of the templates.
+                    future.completeExceptionally(new CompletionException(failure));
                 }
             }
         });
         return future;
-    }
-
-    /** Dependent actions see a {@link CompletionException}, as they do for the other futures of the templates. */
-    private static void fail(CompletableFuture<PublishAck> future, RuntimeException exception, PublishOutcome outcome) {
-        if (future instanceof KeyedFuture<PublishAck> keyed
-                && outcome instanceof PublishFailure failure
-                && failure.chain() != null) {
-            keyed.holdsUp(failure.chain());
-        }
-        future.completeExceptionally(new CompletionException(exception));
     }
 
     private static StreamMessage streamMessage(

@@ -54,7 +54,8 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
     }
 
     private StreamMessageSpec message(String subject, @Nullable Object payload, @Nullable String messageId) {
-        StreamMessageSpec message = jetStream.to(subject).payload(payload);
+        StreamMessageSpec message =
+                jetStream.to(subject).payload(payload).onFailure(StreamMessageSpec.OnFailure.CONTINUE);
         return messageId == null ? message : message.messageId(messageId);
     }
 

@@ -40,6 +40,8 @@ final class Attempts {
             PublishFailure reason = reasonNotToSend(next, now);
             if (reason != null) {
                 ledger.giveUp(next, reason, now);
+            } else if (ledger.chains().awaitsLookup(next, now)) {
+                return;
             } else if (session != null) {
                 send(queue, next, session.stampFor(next, Objects.requireNonNull(queue.first()), now), now);
             } else if (!sendPlain(queue, next, now)) {
@@ -49,8 +51,7 @@ final class Attempts {
     }
 
     private @Nullable PublishFailure reasonNotToSend(PendingPublish publish, long now) {
-        KeyChain chain = publish.chain();
-        if (chain != null && chain.isBrokenBefore(publish)) {
+        if (ledger.chains().isBehindFailure(publish, now)) {
             return PublishFailure.BEHIND_FAILURE;
         }
         if (now - publish.call().deadline() >= 0) {

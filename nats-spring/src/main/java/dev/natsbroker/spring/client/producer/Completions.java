@@ -41,7 +41,7 @@ final class Completions {
         Executor executor = call.continuations();
         if (collected.isEmpty() || collected.get(collected.size() - 1).executor != executor || !isShareable(executor)) {
             idle.take();
-            collected.add(new Group(executor, call.future()));
+            collected.add(new Group(executor));
         }
         collected.get(collected.size() - 1).completions.add(() -> call.then().accept(outcome));
     }
@@ -75,20 +75,16 @@ final class Completions {
      */
     final class Group {
         private final @Nullable Executor executor;
-        private final @Nullable AwaitedFuture<?> firstFuture;
+
         private final List<Runnable> completions = new ArrayList<>();
         private final AtomicInteger begun = new AtomicInteger();
         private final AtomicInteger ended = new AtomicInteger();
 
-        private Group(@Nullable Executor executor, @Nullable AwaitedFuture<?> firstFuture) {
+        private Group(@Nullable Executor executor) {
             this.executor = executor;
-            this.firstFuture = firstFuture;
         }
 
         void start() {
-            if (completions.size() == 1 && firstFuture != null && firstFuture.handOver(this::completeAll)) {
-                return;
-            }
             if (executor == null) {
                 completeAll();
             } else if (isShareable(executor)) {

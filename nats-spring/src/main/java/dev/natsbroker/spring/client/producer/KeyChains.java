@@ -1,54 +1,169 @@
 package dev.natsbroker.spring.client.producer;
 
-import java.time.Duration;
-import java.util.ArrayDeque;
+import dev.natsbroker.spring.client.StreamLookup.Answer;
+import dev.natsbroker.spring.client.producer.KeyPolicy.Pause;
+import dev.natsbroker.spring.partition.Partitioning;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The chain of each key that has pending messages, or a failure that the application has yet to see. Owned by a {@link PublishQueue}. */
+/** The chain of each key that has pending messages, and which of these a failure concerns: those for its stream. Owned by a {@link PublishQueue}. */
 final class KeyChains {
-    /** An application that never looks at its futures must not lose a key's messages for ever. The log tells it of the failure. */
-    static final Duration UNNOTICED_MAX = Duration.ofSeconds(5);
+    private enum Streams {
+        SAME,
+        DIFFERENT,
+        NOT_LOOKED_UP
+    }
 
+    private final PublishQueue.Port port;
+    private final Sessions sessions;
     private final Map<String, KeyChain> chains = new HashMap<>();
-    private final Queue<KeyChain> broken = new ArrayDeque<>();
+    /** The streams of the subjects of a paused key; empty while the server is asked. */
+    private final Map<KeyChain, Map<String, Optional<Answer>>> lookups = new HashMap<>();
 
-    /** The chain that a further message of the key joins, if there is one. */
+    KeyChains(PublishQueue.Port port, Sessions sessions) {
+        this.port = port;
+        this.sessions = sessions;
+    }
+
+    KeyChain findOrStart(String key) {
+        return chains.computeIfAbsent(key, KeyChain::new);
+    }
+
+    /** A blocking call needs a chain only if its key has pending messages, is paused, or may be paused by it. */
     @Nullable
-    KeyChain find(String key, long now) {
-        while (!broken.isEmpty() && isOver(broken.element(), now)) {
-            forget(broken.remove());
-        }
-        KeyChain chain = chains.get(key);
-        return chain == null || isOver(chain, now) ? null : chain;
+    KeyChain forBlockingCall(String key, @Nullable KeyPolicy policy, long now) {
+        boolean mayPause = policy != null
+                && (policy.pause() != Pause.NONE
+                        || !policy.pausedKeys().of(key, now).isEmpty());
+        return mayPause ? findOrStart(key) : chains.get(key);
     }
 
-    KeyChain findOrStart(String key, long now) {
-        KeyChain chain = find(key, now);
+    void added(KeyChain chain, PendingPublish publish) {
+        chain.added(publish);
+        KeyPolicy policy = publish.call().policy();
+        String key = chain.key();
+        if (policy != null && key != null) {
+            publish.pausesAtCall(policy.pausedKeys().of(key, publish.call().calledAt()));
+            policy.admitted(chain, publish.order());
+        }
+    }
+
+    /** Returns the outcome for the caller. */
+    PublishOutcome ended(KeyChain chain, PendingPublish publish, PublishOutcome outcome, long now) {
+        PublishOutcome told =
+                outcome instanceof PublishFailure failure ? failure.with(failed(chain, publish, now)) : outcome;
+        chain.ended(publish, outcome instanceof PublishFailure);
+        if (chain.last() == null) {
+            chains.remove(chain.key(), chain);
+            lookups.remove(chain);
+        }
+        return told;
+    }
+
+    /** Returns the pause that the message was behind, or has now caused. */
+    private @Nullable KeyPause failed(KeyChain chain, PendingPublish publish, long now) {
+        KeyPause pause = pauseBefore(chain, publish, now);
+        KeyPolicy policy = publish.call().policy();
+        String key = chain.key();
+        if (policy == null || key == null) {
+            return pause;
+        }
+        Pause wanted = policy.pause();
+        boolean isLasting = wanted == Pause.UNTIL_RESUMED;
+        if (pause == null ? wanted != Pause.NONE : isLasting && !pause.lastsUntilResumed()) {
+            pause = new KeyPause(
+                    policy.pausedKeys(), key, givenSubjectOf(publish), publish.partitioning(), isLasting, now);
+            policy.pausedKeys().add(pause);
+            chain.pauseBehind(publish, pause);
+        }
+        if (pause != null) {
+            policy.failed(pause);
+        }
+        return pause;
+    }
+
+    boolean isBehindFailure(PendingPublish publish, long now) {
+        KeyChain chain = publish.chain();
+        return chain != null && (chain.isBrokenBefore(publish) || pauseBefore(chain, publish, now) != null);
+    }
+
+    /** The latest, which lasts longest. */
+    private @Nullable KeyPause pauseBefore(KeyChain chain, PendingPublish publish, long now) {
+        List<KeyPause> pauses = chain.pausesBefore(publish);
+        for (int i = pauses.size() - 1; i >= 0; i--) {
+            if (compare(chain, pauses.get(i), publish, now) == Streams.SAME) {
+                return pauses.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Whether the server has yet to tell if the message is for a stream in which its key is paused. Asks it if so. */
+    boolean awaitsLookup(PendingPublish publish, long now) {
+        KeyChain chain = publish.chain();
         if (chain == null) {
-            chain = new KeyChain(key);
-            chains.put(key, chain);
+            return false;
         }
-        return chain;
+        List<KeyPause> pauses = chain.pausesBefore(publish);
+        for (int i = 0; i < pauses.size(); i++) {
+            if (compare(chain, pauses.get(i), publish, now) == Streams.NOT_LOOKED_UP) {
+                lookUp(chain, pauses.get(i).subject());
+                lookUp(chain, givenSubjectOf(publish));
+                return true;
+            }
+        }
+        return false;
     }
 
-    void ended(KeyChain chain, PendingPublish publish, boolean hasFailed, long now) {
-        boolean wasBroken = chain.isBroken();
-        chain.ended(publish, hasFailed, now);
-        if (chain.isBroken() && !wasBroken && chain.key() != null) {
-            broken.add(chain);
-        } else if (!chain.isBroken() && chain.last() == null) {
-            forget(chain);
+    private void lookUp(KeyChain chain, String subject) {
+        Map<String, Optional<Answer>> streams = lookups.computeIfAbsent(chain, any -> new HashMap<>());
+        if (!streams.containsKey(subject)) {
+            streams.put(subject, Optional.empty());
+            port.lookUp(subject, (answer, now) -> streams.put(subject, Optional.of(answer)));
         }
     }
 
-    private static boolean isOver(KeyChain chain, long now) {
-        return chain.isBroken() && chain.isNoticedOrOlderThan(UNNOTICED_MAX.toNanos(), now);
+    private Streams compare(KeyChain chain, KeyPause pause, PendingPublish publish, long now) {
+        String subject = givenSubjectOf(publish);
+        if (subject.equals(pause.subject())) {
+            return Streams.SAME;
+        }
+        Partitioning partitioned = publish.partitioning() == null ? pause.partitioning() : publish.partitioning();
+        if (partitioned != null) {
+            return sameIf(partitioned.captures(subject) && partitioned.captures(pause.subject()));
+        }
+        ProducerSession session = sessions.forSubject(subject, now);
+        return session == null
+                ? compareLookups(chain, pause.subject(), subject, now)
+                : sameIf(Sessions.anyMatches(session.subjects(), pause.subject()));
     }
 
-    private void forget(KeyChain chain) {
-        chains.remove(chain.key(), chain);
+    /** If neither the server nor a session tells, they count as the same: a message that fails in vain can be published again. */
+    private Streams compareLookups(KeyChain chain, String failed, String later, long now) {
+        Map<String, Optional<Answer>> streams = lookups.getOrDefault(chain, Map.of());
+        Answer ofFailed = streams.getOrDefault(failed, Optional.empty()).orElse(null);
+        Answer ofLater = streams.getOrDefault(later, Optional.empty()).orElse(null);
+        if (ofFailed == null || ofLater == null) {
+            return Streams.NOT_LOOKED_UP;
+        }
+        return sameIf(
+                isDefinite(ofFailed) && isDefinite(ofLater)
+                        ? ofFailed.equals(ofLater)
+                        : sessions.forSubject(failed, now) == null);
+    }
+
+    private static boolean isDefinite(Answer answer) {
+        return answer.stream() != null || answer.equals(Answer.NO_STREAM);
+    }
+
+    private static Streams sameIf(boolean isSame) {
+        return isSame ? Streams.SAME : Streams.DIFFERENT;
+    }
+
+    private static String givenSubjectOf(PendingPublish publish) {
+        return publish.call().message().subject();
     }
 }

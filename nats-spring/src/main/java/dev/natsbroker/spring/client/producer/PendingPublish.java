@@ -4,6 +4,7 @@ import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.wire.Stamp;
 import dev.natsbroker.spring.partition.Partitioning;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A message between its call and its outcome, with what is known of its attempts. Owned by a {@link PublishQueue}. */
@@ -20,6 +21,7 @@ final class PendingPublish {
     private final @Nullable KeyChain chain;
     private StreamMessage message;
     private @Nullable Partitioning partitioning;
+    private List<KeyPause> pausesAtCall = List.of();
     private boolean isOrdered;
     private @Nullable StreamQueue queue;
     private @Nullable Destination destination;
@@ -86,6 +88,14 @@ final class PendingPublish {
     @Nullable
     KeyChain chain() {
         return chain;
+    }
+
+    List<KeyPause> pausesAtCall() {
+        return pausesAtCall;
+    }
+
+    void pausesAtCall(List<KeyPause> pauses) {
+        pausesAtCall = pauses;
     }
 
     boolean isOrdered() {

@@ -141,12 +141,17 @@ public final class Producer {
 
     /** Blocks until the message has its outcome. It keeps its place only among the messages of its key, or of a stream with a session. */
     public PublishOutcome publish(StreamMessage message) {
+        return publish(message, null);
+    }
+
+    /** The same for a publisher whose keys can be paused. */
+    public PublishOutcome publish(StreamMessage message, @Nullable KeyPolicy policy) {
         BlockingQueue<PublishOutcome> outcome = new LinkedBlockingQueue<>();
         Routed routed = partitions.route(message);
-        PublishCall call = new PublishCall(message, scheduler.nanoTime(), null, outcome::add);
+        PublishCall call = new PublishCall(message, scheduler.nanoTime(), null, policy, outcome::add);
         PendingPublish publish = updateAndGet(call.calledAt(), now -> {
             String key = message.key();
-            KeyChain chain = key == null ? null : ledger.chains().find(key, now);
+            KeyChain chain = key == null ? null : ledger.chains().forBlockingCall(key, policy, now);
             PendingPublish added = add(ledger.admit(call, chain, chain != null), routed, null, now);
             sender.flush();
             return added;
@@ -173,15 +178,11 @@ public final class Producer {
      * Publishes in the order of the calls. Blocks while too many messages are pending, at most for the message's timeout.
      *
      * @param continuations runs {@code then}, which may block
-     * @param future the future that {@code then} completes; a thread that waits for it may run {@code then} instead
      */
     public void publishAsync(
-            StreamMessage given,
-            Executor continuations,
-            @Nullable AwaitedFuture<?> future,
-            Consumer<PublishOutcome> then) {
+            StreamMessage given, Executor continuations, KeyPolicy policy, Consumer<PublishOutcome> then) {
         Routed routed = partitions.route(given);
-        PublishCall call = new PublishCall(given, scheduler.nanoTime(), continuations, future, then);
+        PublishCall call = new PublishCall(given, scheduler.nanoTime(), continuations, policy, then);
         lock.lock(); // as in update, without a lambda for each message
         try {
             long called = call.calledAt();
@@ -192,7 +193,7 @@ public final class Producer {
             boolean beginsLookup = routed.needsLookup() && !unrouted.hasBacklogFor(given.subject());
             String key = given.key();
             PendingPublish publish =
-                    ledger.admit(call, key == null ? null : ledger.chains().findOrStart(key, now), true);
+                    ledger.admit(call, key == null ? null : ledger.chains().findOrStart(key), true);
             add(publish, routed, failure, now);
             flushOrLinger(now);
             if (beginsLookup) {

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param calledAt on the scheduler's clock
  * @param continuations runs {@code then}; null if that never blocks, and may run on any thread
- * @param future the future that {@code then} completes, if a thread that waits for it may run {@code then} instead
+ * @param policy null if the message neither pauses its key nor has a publisher whose keys may be paused
  */
 record PublishCall(
         StreamMessage message,
         long calledAt,
         @Nullable Executor continuations,
-        @Nullable AwaitedFuture<?> future,
+        @Nullable KeyPolicy policy,
         Consumer<PublishOutcome> then) {
     PublishCall(StreamMessage message, long calledAt, @Nullable Executor continuations, Consumer<PublishOutcome> then) {
         this(message, calledAt, continuations, null, then);

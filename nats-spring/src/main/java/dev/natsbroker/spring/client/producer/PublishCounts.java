@@ -68,10 +68,9 @@ public final class PublishCounts {
     }
 
     private String describe(StreamMessage message, PublishFailure failure) {
+        KeyPause pause = failure.pause();
         return "NATS connection '" + connection + "': the asynchronous publish to '" + message.subject()
                 + "' has failed: " + failure.why()
-                + (failure.chain() == null
-                        ? ""
-                        : ". Later messages with its key fail too, until the application has seen that");
+                + (pause == null ? "" : ". Later messages with its key fail too, " + pause.describeEnd());
     }
 }

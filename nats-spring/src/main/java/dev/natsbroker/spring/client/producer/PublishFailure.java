@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param why the reason, as the end of a sentence about the message
  * @param detail the server's error, or the exception that kept the message from being sent
- * @param chain the messages of its key, which this failure holds up; null for a message without a key
+ * @param pause what keeps the later messages of its key from being stored; null if nothing does
  */
 public record PublishFailure(
         Verdict verdict,
         Cause cause,
         String why,
         @Nullable Exception detail,
-        @Nullable KeyChain chain) implements PublishOutcome {
+        @Nullable KeyPause pause) implements PublishOutcome {
     static final PublishFailure NO_RESPONDERS = of(
             Verdict.REFUSED_FOR_NOW,
             Cause.NO_RESPONDERS,
@@ -124,16 +124,16 @@ public record PublishFailure(
     /** For a message in this doubt that is given up for another reason. */
     PublishFailure andThen(PublishFailure reason) {
         return cause == Cause.NO_ANSWER
-                ? new PublishFailure(verdict, cause, why + ", and then " + reason.why, detail, chain)
+                ? new PublishFailure(verdict, cause, why + ", and then " + reason.why, detail, pause)
                 : this;
     }
 
     /** For a message with this last answer, which a later one has overtaken. */
     PublishFailure overtaken() {
-        return new PublishFailure(verdict, Cause.OVERTAKEN, why, detail, chain);
+        return new PublishFailure(verdict, Cause.OVERTAKEN, why, detail, pause);
     }
 
-    PublishFailure in(KeyChain broken) {
-        return new PublishFailure(verdict, cause, why, detail, broken);
+    PublishFailure with(@Nullable KeyPause ofKey) {
+        return new PublishFailure(verdict, cause, why, detail, ofKey);
     }
 }

@@ -22,13 +22,14 @@ final class PublishLedger {
     /** The messages that ask for a session, by its name. */
     private final Map<Long, PendingPublish> openings = new HashMap<>();
 
-    private final KeyChains chains = new KeyChains();
+    private final KeyChains chains;
     private long lastOrder;
     private long bytes;
     /** No pending publish times out before this. */
     private long firstDeadline;
 
-    PublishLedger(PublishQueue.Port port, PlainQueues plain) {
+    PublishLedger(PublishQueue.Port port, PlainQueues plain, KeyChains chains) {
+        this.chains = chains;
         this.port = port;
         this.plain = plain;
     }
@@ -62,7 +63,7 @@ final class PublishLedger {
         byOrder.add(publish.order(), publish);
         bytes += call.message().size();
         if (chain != null) {
-            chain.added(publish);
+            chains.added(chain, publish);
         }
         return publish;
     }
@@ -150,9 +151,6 @@ final class PublishLedger {
             plain.forgetStored();
         }
         KeyChain chain = publish.chain();
-        if (chain != null) {
-            chains.ended(chain, publish, outcome instanceof PublishFailure, now);
-        }
-        port.ended(publish, chain != null && outcome instanceof PublishFailure failure ? failure.in(chain) : outcome);
+        port.ended(publish, chain == null ? outcome : chains.ended(chain, publish, outcome, now));
     }
 }

@@ -64,7 +64,7 @@ final class PublishQueue {
     PublishQueue(Port port, SipHash ownKey) {
         this.port = port;
         this.plain = new PlainQueues(port, sessions);
-        this.ledger = new PublishLedger(port, plain);
+        this.ledger = new PublishLedger(port, plain, new KeyChains(port, sessions));
         this.patience = new Patience(port, sessions);
         this.attempts = new Attempts(port, ledger, sessions, plain, ownKey);
         this.answers = new Answers(port, ledger, sessions, plain, patience, ownKey);
@@ -113,8 +113,7 @@ final class PublishQueue {
     }
 
     void add(PendingPublish publish, long now) {
-        KeyChain chain = publish.chain();
-        if (chain != null && chain.isBrokenBefore(publish)) {
+        if (ledger.chains().isBehindFailure(publish, now)) {
             ledger.end(publish, PublishFailure.BEHIND_FAILURE, now);
         } else {
             sendDue(enqueue(publish, now), now);

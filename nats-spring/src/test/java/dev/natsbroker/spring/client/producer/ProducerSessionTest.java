@@ -3,6 +3,7 @@ package dev.natsbroker.spring.client.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.client.StreamLookup;
 import dev.natsbroker.spring.client.StreamLookup.Answer;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
@@ -134,10 +135,35 @@ class ProducerSessionTest extends QueueFixture {
         refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
 
         publishWithKey("ann", "a.1");
-        Objects.requireNonNull(failed.get(1).chain()).notice();
+        Objects.requireNonNull(failed.get(1).pause()).seen();
         publishWithKey("ann", "a.1");
 
         assertSent(1, 3);
+        assertFailed(2, Verdict.REFUSED_FOR_NOW, Cause.BEHIND_FAILURE);
+    }
+
+    @Test
+    void shouldFailWhatWasPendingBehindAFailureEvenIfThePauseIsOver() {
+        publishWithKey("ann", "a.1");
+        publishWithKey("ann", "a.2");
+        refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
+
+        Objects.requireNonNull(failed.get(1).pause()).seen();
+        publishWithKey("ann", "a.1");
+        refuse(409, ErrorCodes.PRODUCER_GAP, 2, 3);
+
+        assertSent(1, 2, 3, 3);
+        assertFailed(2, Verdict.REFUSED_FOR_NOW, Cause.BEHIND_FAILURE);
+    }
+
+    @Test
+    void shouldTakeTwoSubjectsForOneStreamIfNobodyTells() {
+        publishWithKey("ann", "y.1");
+        refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
+
+        publishWithKey("ann", "z.1");
+        answerLookups(subject -> StreamLookup.Answer.UNDISCLOSED);
+
         assertFailed(2, Verdict.REFUSED_FOR_NOW, Cause.BEHIND_FAILURE);
     }
 
@@ -146,7 +172,7 @@ class ProducerSessionTest extends QueueFixture {
         publishWithKey("ann", "a.1");
         refuse(400, ErrorCodes.WRONG_LAST_SEQUENCE, 1);
 
-        pass(KeyChains.UNNOTICED_MAX);
+        pass(PausedKeys.UNSEEN_MAX);
         publishWithKey("ann", "a.1");
 
         assertSent(1, 2);

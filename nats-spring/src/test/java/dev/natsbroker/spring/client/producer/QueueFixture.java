@@ -58,6 +58,7 @@ abstract class QueueFixture implements PublishQueue.Port {
     final Queue<LongConsumer> roundTrips = new ArrayDeque<>();
     private final Queue<Lookup> lookups = new ArrayDeque<>();
 
+    private final KeyPolicy untilSeen = new KeyPolicy.Fixed(new PausedKeys(), KeyPolicy.Pause.UNTIL_SEEN);
     Timeouts timeouts = BOUNDED;
     boolean isConnected = true;
     boolean isClustered = true;
@@ -86,9 +87,9 @@ abstract class QueueFixture implements PublishQueue.Port {
 
     void publishWithKey(@Nullable String key, String subject) {
         byte[] number = Integer.toString(++published).getBytes(UTF_8);
-        PublishCall call =
-                new PublishCall(new StreamMessage(subject, null, number, timeouts), now, null, outcome -> {});
-        KeyChain chain = key == null ? null : queue.ledger().chains().findOrStart(key, now);
+        PublishCall call = new PublishCall(
+                new StreamMessage(subject, null, number, timeouts), now, null, untilSeen, outcome -> {});
+        KeyChain chain = key == null ? null : queue.ledger().chains().findOrStart(key);
         queue.add(queue.ledger().admit(call, chain, true), now);
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.outbound;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.core.StreamMessageSpec;
 import io.nats.client.impl.Headers;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class AsyncPublisher implements Publisher {
                         .to(subject)
                         .payload(message.getPayload())
                         .headers(headers)
+                        .onFailure(StreamMessageSpec.OnFailure.CONTINUE)
                         .publishAsync())
                 .whenComplete((ack, failure) -> {
                     if (failure != null) {
