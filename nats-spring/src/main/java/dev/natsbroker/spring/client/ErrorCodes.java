@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.client;
 
+import io.nats.client.JetStreamApiException;
+import java.util.regex.Pattern;
+
 /** JetStream's {@code err_code}s that the starter acts on, and the one list of the errors after which a request may be made again. */
 public final class ErrorCodes {
     public static final int ACCOUNT_RESOURCES_EXCEEDED = 10002;
@@ -23,6 +26,9 @@ public final class ErrorCodes {
     public static final int WRONG_LAST_SEQUENCE = 10071;
     public static final int REPLICAS_NOT_SUPPORTED = 10074;
     public static final int NOT_ENABLED = 10076;
+    /** A limit of the stream, or a write or sync that has failed. Only the description tells which. */
+    private static final int STORE_FAILED = 10077;
+
     public static final int STREAM_OFFLINE = 10118;
     public static final int NO_LIMITS = 10120;
     /** An earlier attempt with this message id is still being replicated. */
@@ -44,7 +50,15 @@ public final class ErrorCodes {
 
     private static final int UNAVAILABLE = 503;
 
+    private static final Pattern LIMIT = Pattern.compile("maximum .* exceeded|message too? large|subject exceeds .*");
+
     private ErrorCodes() {}
+
+    /** Whether a store has failed, which may have the change all the same when it is recovered. */
+    public static boolean isStoreFailure(JetStreamApiException error) {
+        return error.getApiErrorCode() == STORE_FAILED
+                && !LIMIT.matcher(error.getErrorDescription()).matches();
+    }
 
     /** Whether the same request may succeed later. */
     public static boolean isTemporary(int status, int code) {

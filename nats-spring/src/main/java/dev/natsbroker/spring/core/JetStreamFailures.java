@@ -31,8 +31,8 @@ public final class JetStreamFailures {
             return new JetStreamNotEnabledException(
                     what + " failed: JetStream is not enabled for this account; enable it there", code, e);
         }
-        return new JetStreamException(
-                what + " was rejected: " + e.getErrorDescription() + " (err_code " + code + ")", code, e);
+        String outcome = ErrorCodes.isStoreFailure(e) ? " may or may not have taken effect: " : " was rejected: ";
+        return new JetStreamException(what + outcome + e.getErrorDescription() + " (err_code " + code + ")", code, e);
     }
 
     /** Creates the exception for a request without a response; {@code what} starts its message. */

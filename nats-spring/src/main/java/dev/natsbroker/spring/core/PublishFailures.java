@@ -46,7 +46,11 @@ public final class PublishFailures {
         Duration timeout = message.timeouts().total();
         boolean isInDoubt = failure.verdict() == Verdict.UNKNOWN;
         return switch (failure.cause()) {
-            case ERROR -> JetStreamFailures.refused(what, (JetStreamApiException) Objects.requireNonNull(detail));
+            case ERROR ->
+                isInDoubt
+                        ? new JetStreamException(
+                                what + storedOrNot(true) + ": " + failure.why(), failure.errorCode(), detail)
+                        : JetStreamFailures.refused(what, (JetStreamApiException) Objects.requireNonNull(detail));
             case NO_RESPONDERS -> noStream(what, subject, producer);
             case NO_PARTITION -> new JetStreamException(what + " was not sent: " + failure.why(), 0, null);
             case NO_ANSWER ->

@@ -84,7 +84,8 @@ public record PublishFailure(
         Verdict verdict;
         if (code == ErrorCodes.CLUSTER_NOT_AVAILABLE
                 || code == ErrorCodes.DUPLICATE_IN_PROCESS
-                || code == ErrorCodes.PRODUCER_FORGOTTEN) {
+                || code == ErrorCodes.PRODUCER_FORGOTTEN
+                || ErrorCodes.isStoreFailure(error)) {
             verdict = Verdict.UNKNOWN;
         } else if (ErrorCodes.isTemporary(error.getErrorCode(), code)) {
             verdict = Verdict.REFUSED_FOR_NOW;

@@ -21,6 +21,7 @@ import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamConfiguration;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The template on a real connection to a real server. */
 @Tag("full")
@@ -295,6 +298,30 @@ class ProducerTest {
         sent.join();
         await().until(() -> log.lines().stream()
                 .anyMatch(line -> line.contains("repeated after 180000 ms, and the stream remembers ids for 120000")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "the store has failed and rejects every change until it is recovered, may or may not have been stored",
+        "write 1.blk: input/output error, may or may not have been stored",
+        "maximum messages exceeded, was rejected",
+        "maximum messages per subject exceeded, was rejected",
+        "message too large, was rejected"
+    })
+    void shouldTellAFailedStoreFromALimit(String description, String told) {
+        connect(NatsScheduler.system());
+        Connection connection = connections.getConnection();
+        byte[] error =
+                QueueFixture.error(503, 10077).replace("refused", description).getBytes(StandardCharsets.UTF_8);
+        connection
+                .createDispatcher(message -> connection.publish(message.getReplyTo(), error))
+                .subscribe("failing");
+
+        assertThatThrownBy(() -> template.publish("failing", "x"))
+                .hasMessageContainingAll(told, description)
+                .isInstanceOfSatisfying(
+                        JetStreamException.class,
+                        e -> assertThat(e.getErrorCode()).isEqualTo(10077));
     }
 
     @Test
