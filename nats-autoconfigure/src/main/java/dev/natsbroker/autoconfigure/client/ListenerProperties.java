@@ -28,7 +28,7 @@ public class ListenerProperties {
     /** Processing time after which a handler counts as hung, and the health is down. A longer timeout applies instead. Use 0 for no limit. */
     private Duration hangThreshold = Duration.ofMinutes(5);
 
-    /** Time to wait for running handlers when a listener stops. */
+    /** Time to wait for running handlers when a listener stops. If only "spring.lifecycle.timeout-per-shutdown-phase" is set, a little less than that. */
     private Duration shutdownTimeout = Duration.ofSeconds(5);
 
     /** Maximum number of messages buffered for a listener before new ones are dropped. Use 0 for no limit. */

@@ -10,16 +10,21 @@ import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
+import dev.natsbroker.spring.listener.jetstream.StreamDefinitions;
 import dev.natsbroker.spring.observation.ProcessObservationConvention;
 import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.topology.Topology;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.PropertyMapper;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -60,6 +65,7 @@ class NatsListenersConfiguration {
             ObjectProvider<SendObservationConvention> sendConvention) {
         NatsListenerContainerFactory factory = new NatsListenerContainerFactory(connections, converters);
         apply(properties.getListener(), factory);
+        followShutdownPhase(Binder.get(environment), factory);
         factory.setValidator(validator.getIfUnique());
         factory.setErrorHandler(errorHandler.getIfUnique());
         factory.getJetStream().setErrorHandler(jetStreamErrorHandler.getIfUnique());
@@ -92,11 +98,20 @@ class NatsListenersConfiguration {
                 properties.getPendingMessages(), properties.getPendingBytes().toBytes());
     }
 
+    /** Leaves a little of Spring's time for giving back the messages of the methods that are interrupted. */
+    private static void followShutdownPhase(Binder binder, NatsListenerContainerFactory factory) {
+        if (!binder.bind("nats.listener.shutdown-timeout", Duration.class).isBound()) {
+            binder.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+                    .ifBound(phase -> factory.setShutdownTimeout(
+                            phase.minus(Collections.min(List.of(Duration.ofSeconds(2), phase.dividedBy(5))))));
+        }
+    }
+
     private static void applyJetStream(
             NatsProperties properties, Topology topology, JetStreamListenerDefaults defaults) {
         JetStreamListenerProperties listener = properties.getJetstream().getListener();
         JetStreamListenerProperties.Retry retry = listener.getRetry();
-        defaults.setStreamDefinitions(topology::findStream);
+        defaults.setStreamDefinitions(StreamDefinitions.of(topology));
         defaults.setRetry(new RetrySettings(
                 retry.getMaxAttempts(),
                 retry.getInitialDelay(),

@@ -33,11 +33,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
@@ -163,6 +166,20 @@ class NatsListenersConfigurationTest {
                             .allSatisfy(container ->
                                     assertThat(container.getState()).isEqualTo(ListenerState.STOPPED));
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', '', 5000", "1m, '', 58000", "2s, '', 1600", "1m, 5s, 5000"})
+    void shouldWaitAtAStopAsLongAsSpringDoes(String phase, String own, long millis) {
+        contextRunner
+                .withPropertyValues(Stream.of(
+                                "spring.lifecycle.timeout-per-shutdown-phase=" + phase,
+                                "nats.listener.shutdown-timeout=" + own)
+                        .filter(property -> !property.endsWith("="))
+                        .toArray(String[]::new))
+                .run(context -> assertThat(context.getBean(NatsListenerContainerFactory.class)
+                                .getShutdownTimeout())
+                        .hasMillis(millis));
     }
 
     @Test

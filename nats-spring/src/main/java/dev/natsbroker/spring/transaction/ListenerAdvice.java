@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -199,8 +200,19 @@ public final class ListenerAdvice {
      * @throws RolledBackException if the transaction was rolled back without an exception
      */
     public @Nullable Object call(Callable<@Nullable Object> body, @Nullable InboxEntry entry) throws Exception {
+        return call(body, entry, () -> null);
+    }
+
+    /**
+     * The same for a method that may be interrupted, whose transaction must then not commit what is half done.
+     *
+     * @param interruption asked before the commit; gives null unless the method was interrupted
+     */
+    public @Nullable Object call(
+            Callable<@Nullable Object> body, @Nullable InboxEntry entry, Supplier<@Nullable Exception> interruption)
+            throws Exception {
         for (int tries = 1; ; tries++) {
-            ListenerCall call = new ListenerCall(this, entry);
+            ListenerCall call = new ListenerCall(this, entry, interruption);
             try {
                 return call.run(body);
             } catch (Exception e) {
@@ -216,6 +228,7 @@ public final class ListenerAdvice {
                     TransactionWatch.noteOwnOutcome(call.isCommitted());
                 }
             }
+            // In real time, in which the other transaction runs.
             TimeUnit.MICROSECONDS.sleep(ThreadLocalRandom.current().nextLong(1_000L << tries));
         }
     }

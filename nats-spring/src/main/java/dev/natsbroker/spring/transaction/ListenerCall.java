@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +32,15 @@ final class ListenerCall {
 
     private final ListenerAdvice advice;
     private final @Nullable InboxEntry entry;
+    private final Supplier<@Nullable Exception> interruption;
     private volatile State state = State.NOT_REACHED;
     private volatile @Nullable Throwable failure;
     private volatile @Nullable Object recordedResult;
 
-    ListenerCall(ListenerAdvice advice, @Nullable InboxEntry entry) {
+    ListenerCall(ListenerAdvice advice, @Nullable InboxEntry entry, Supplier<@Nullable Exception> interruption) {
         this.advice = advice;
         this.entry = entry;
+        this.interruption = interruption;
     }
 
     /** Calls the method through {@code body}, and throws unless its transaction has committed. */
@@ -132,7 +135,19 @@ final class ListenerCall {
             state = State.UNOBSERVED;
             return ReactiveOutcomes.onCompletion(invocation.proceed(), this::completed);
         }
-        return entry == null ? invocation.proceed() : inCurrentTransaction(entry, declared, invocation);
+        return entry == null ? rollBackIfInterrupted(invocation) : inCurrentTransaction(entry, declared, invocation);
+    }
+
+    private @Nullable Object rollBackIfInterrupted(MethodInvocation invocation) throws Throwable {
+        try {
+            return invocation.proceed();
+        } finally {
+            Exception interrupted = interruption.get();
+            if (interrupted != null) {
+                failure = interrupted;
+                DeclaredTransaction.setRollbackOnly();
+            }
+        }
     }
 
     private void completed(boolean committed) {
@@ -154,7 +169,10 @@ final class ListenerCall {
             return recordedResult;
         } catch (Throwable e) {
             // Rollback rules are for the method's exceptions only, not for those of the inbox.
-            if (failure == null || used.isLeftIncompleteBy(e) || !declared.commitsAfter(e)) {
+            if (failure == null
+                    || used.isLeftIncompleteBy(e)
+                    || !declared.commitsAfter(e)
+                    || interruption.get() != null) {
                 DeclaredTransaction.setRollbackOnly();
             }
             throw e;

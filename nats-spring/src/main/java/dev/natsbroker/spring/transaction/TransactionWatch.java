@@ -20,10 +20,12 @@ import org.springframework.transaction.TransactionManager;
 @API(status = API.Status.INTERNAL)
 public final class TransactionWatch implements AutoCloseable {
     private static final ThreadLocal<@Nullable TransactionWatch> CURRENT = new ThreadLocal<>();
-    private static final AtomicLong ROLLBACKS_OF_ALL_THREADS = new AtomicLong();
+
+    /** Those on threads without a watch, which may be working for any call. */
+    private static final AtomicLong UNWATCHED_ROLLBACKS = new AtomicLong();
 
     private final @Nullable TransactionWatch outer = CURRENT.get();
-    private final long rollbacksBefore = ROLLBACKS_OF_ALL_THREADS.get();
+    private final long rollbacksBefore = UNWATCHED_ROLLBACKS.get();
     private boolean hasCommitted;
     private boolean hasRolledBack;
     private boolean isAsynchronous;
@@ -67,15 +69,23 @@ public final class TransactionWatch implements AutoCloseable {
         return hasCommitted;
     }
 
-    /**
-     * Whether the work was rolled back as a whole. Code that has a transaction for each message commits some. Which transactions belong to
-     * asynchronous work cannot be known, so there any rollback counts: that may repeat work, but loses none.
-     */
-    public boolean isRolledBack() {
-        if (ownCommitted != null) {
-            return !ownCommitted;
-        }
-        return isAsynchronous ? ROLLBACKS_OF_ALL_THREADS.get() != rollbacksBefore : hasRolledBack && !hasCommitted;
+    /** Whether the listener method's own transaction, or that of its inbox, was rolled back. */
+    public boolean isOwnRolledBack() {
+        return Boolean.FALSE.equals(ownCommitted);
+    }
+
+    /** Whether any transaction of the call was rolled back. A commit beside it proves nothing, since it may be that of a look-up. */
+    public boolean hasRolledBack() {
+        return hasRolledBack || isOwnRolledBack() || (isAsynchronous && hasRolledBackElsewhere());
+    }
+
+    /** Also counts a rollback on another thread, for which the method may have waited. That may repeat work, but loses none. */
+    public boolean mayHaveRolledBack() {
+        return hasRolledBack() || hasRolledBackElsewhere();
+    }
+
+    private boolean hasRolledBackElsewhere() {
+        return ownCommitted == null && UNWATCHED_ROLLBACKS.get() != rollbacksBefore;
     }
 
     @Override
@@ -110,16 +120,16 @@ public final class TransactionWatch implements AutoCloseable {
         }
 
         private static void note(TransactionExecution transaction, boolean committed) {
-            if (transaction.isReadOnly() || transaction.isNested()) {
+            if (transaction.isReadOnly() || (committed && transaction.isNested())) {
                 return;
             }
-            if (!committed) {
-                ROLLBACKS_OF_ALL_THREADS.incrementAndGet();
-            }
+
             TransactionWatch watch = CURRENT.get();
             if (watch != null) {
                 watch.hasCommitted |= committed;
                 watch.hasRolledBack |= !committed;
+            } else if (!committed) {
+                UNWATCHED_ROLLBACKS.incrementAndGet();
             }
         }
     }

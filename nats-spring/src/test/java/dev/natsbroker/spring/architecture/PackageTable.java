@@ -44,7 +44,13 @@ final class PackageTable {
         row("listener.jetstream.source", "listener", "core");
         row("listener.jetstream.lag", "listener.jetstream.source", "core");
         row("listener.jetstream.handling", "listener", "listener.method", "transaction", "core", "support.converter");
-        row("listener.jetstream.outbound", "listener.jetstream.consumer", "listener", "core", "support");
+        row(
+                "listener.jetstream.outbound",
+                "listener.method",
+                "listener.jetstream.consumer",
+                "listener",
+                "core",
+                "support");
         row(
                 "listener.jetstream",
                 "listener.jetstream.consumer",

@@ -6,17 +6,22 @@ import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
+import dev.natsbroker.spring.listener.jetstream.BatchStoppedException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -27,6 +32,13 @@ class RolledBackBatchTest extends ListenerFixture {
             writeAll(names.stream().filter(name -> !name.equals("bad")).toList());
             if (names.contains("bad")) {
                 throw named(names);
+            }
+        }
+
+        void writeUnlessBad(String name) {
+            write(name);
+            if (name.equals("bad")) {
+                throw new IllegalStateException(name);
             }
         }
 
@@ -184,7 +196,7 @@ class RolledBackBatchTest extends ListenerFixture {
                     }
                 });
             }
-            throw named(names);
+            throw named(names).othersCommitted();
         }
     }
 
@@ -252,6 +264,131 @@ class RolledBackBatchTest extends ListenerFixture {
         }
     }
 
+    static class CommitsBefore extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            template.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
+            try {
+                template.executeWithoutResult(status -> writeAndFailAtCommit(names));
+            } catch (IllegalStateException e) {
+                throw named(names);
+            }
+        }
+    }
+
+    static class CommitsAfter extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            try {
+                template.executeWithoutResult(status -> writeAndFailAtCommit(names));
+            } catch (IllegalStateException e) {
+                template.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
+                throw named(names);
+            }
+        }
+    }
+
+    static class CommitsBeforeAndNamesNothing extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            template.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
+            template.executeWithoutResult(status -> writeAndFailAtCommit(names));
+        }
+    }
+
+    static class JoinsAnotherThread extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            try {
+                CompletableFuture.runAsync(() -> template.executeWithoutResult(status -> writeAndFailAtCommit(names)))
+                        .join();
+            } catch (CompletionException e) {
+                throw named(names);
+            }
+        }
+    }
+
+    static class RollsBackToASavepoint extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            TransactionTemplate nested = new TransactionTemplate(template.getTransactionManager());
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            template.executeWithoutResult(outer -> nested.executeWithoutResult(status -> {
+                writeAll(names);
+                if (names.contains("bad")) {
+                    status.setRollbackOnly();
+                }
+            }));
+            if (names.contains("bad")) {
+                throw named(names);
+            }
+        }
+    }
+
+    static class StopsAtTheFirstFailure extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            for (int i = 0; i < names.size(); i++) {
+                String name = names.get(i);
+                try {
+                    template.executeWithoutResult(status -> writeUnlessBad(name));
+                } catch (IllegalStateException e) {
+                    throw new BatchStoppedException(i, e).othersCommitted();
+                }
+            }
+        }
+    }
+
+    static class ClaimsWhatItsOwnTransactionUndoes extends StopsAtTheFirstFailure {
+        @Override
+        @Transactional
+        void on(List<String> names) {
+            super.on(names);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             classes = {
@@ -259,9 +396,16 @@ class RolledBackBatchTest extends ListenerFixture {
                 NamesInTemplate.class,
                 NamesAfterTemplate.class,
                 NamesOnAnotherThread.class,
+                CommitsBefore.class,
+                CommitsAfter.class,
+                CommitsBeforeAndNamesNothing.class,
+                JoinsAnotherThread.class,
+                RollsBackToASavepoint.class,
                 CommitsInSpiteOfNames.class,
                 CommitsInSpiteOfNamesWithInbox.class,
                 HasNoTransaction.class,
+                StopsAtTheFirstFailure.class,
+                ClaimsWhatItsOwnTransactionUndoes.class,
                 FailsAtCommit.class,
                 FailsAtCommitOfTemplate.class,
                 FailsAtCommitOfInbox.class,

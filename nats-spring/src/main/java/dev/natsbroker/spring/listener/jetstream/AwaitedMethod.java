@@ -7,6 +7,7 @@ import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.transaction.InboxEntry;
@@ -36,7 +37,24 @@ final class AwaitedMethod {
         this.method = method;
         this.timeout = timeout;
         this.invoker =
-                new ListenerInvoker(listenerId, message -> awaitIfPlain(invocation.handle(message)), timeout, false);
+                new ListenerInvoker(listenerId, message -> invokeUninterrupted(invocation, message), timeout, false);
+    }
+
+    /** Looks at the thread's flag before the invoker clears it. A future of an interrupted method is not worth waiting for. */
+    private static @Nullable Object invokeUninterrupted(ListenerHandler invocation, ListenerMessage message)
+            throws Exception {
+        Object result;
+        try {
+            result = invocation.handle(message);
+        } catch (BatchFailureException e) {
+            Interrupts.check(null);
+            throw e;
+        }
+        if (result instanceof Future<?> future && Interrupts.hasHit(null)) {
+            future.cancel(true);
+        }
+        Interrupts.check(null);
+        return awaitIfPlain(result);
     }
 
     void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
@@ -47,15 +65,22 @@ final class AwaitedMethod {
     /** @param entry what to record in the method's transaction; null without an inbox */
     @Nullable
     Object call(ListenerMessage message, Ack ack, @Nullable InboxEntry entry) throws Exception {
-        if (entry == null && !advice.isInProxy()) {
-            return invoke(message);
-        }
+        Delivery first = DeliveryBatch.firstOf(ack);
+        Object result = entry == null && !advice.isInProxy()
+                ? invoke(message)
+                : callInTransaction(message, ack, entry, new Limits(first));
+        Interrupts.check(first);
+        return result;
+    }
+
+    private @Nullable Object callInTransaction(
+            ListenerMessage message, Ack ack, @Nullable InboxEntry entry, Limits limits) throws Exception {
         // A reactive transaction is bound to no thread, so an Ack cannot find it by itself.
         List<ListenerDelivery> held = holdsAcks ? DeliveryBatch.deliveriesOf(ack) : List.of();
         held.forEach(ListenerDelivery::holdAck);
         boolean committed = false;
         try {
-            Object result = advice.call(() -> invokeInTime(message, entry), entry);
+            Object result = advice.call(() -> invokeInTime(message, entry, limits), entry, limits::interruption);
             committed = true;
             return result;
         } catch (RolledBackException e) {
@@ -69,22 +94,47 @@ final class AwaitedMethod {
     }
 
     /**
-     * A method must not be recorded as done while its result is pending, or if it has returned early because the timeout has interrupted it. In
+     * A method must not be recorded as done while its result is pending, or if it has returned early because it was interrupted. In
      * a proxy the inbox commits before {@link #invoke} sees the result.
      */
-    private @Nullable Object invokeInTime(ListenerMessage message, @Nullable InboxEntry entry) throws Exception {
+    private @Nullable Object invokeInTime(ListenerMessage message, @Nullable InboxEntry entry, Limits limits)
+            throws Exception {
+        limits.begin();
         if (entry != null) {
-            NatsClock clock = CurrentHandler.clock();
-            long started = clock.nanoTime();
             entry.setFinisher(returned -> {
                 Object result = awaitIfStage(AsyncResults.adapt(awaitIfPlain(returned)));
-                if (timeout != null && clock.nanoTime() - started >= timeout.toNanos()) {
-                    throw new ListenerTimeoutException(listenerId, timeout);
+                Exception interruption = limits.interruption();
+                if (interruption != null) {
+                    throw interruption;
                 }
                 return result;
             });
         }
         return invoke(message);
+    }
+
+    /** What can end a call early: its timeout, and an interrupt. */
+    private final class Limits {
+        private final NatsClock clock = CurrentHandler.clock();
+        private final @Nullable Delivery delivery;
+        private volatile long beganNanos;
+
+        Limits(@Nullable Delivery delivery) {
+            this.delivery = delivery;
+        }
+
+        void begin() {
+            beganNanos = clock.nanoTime();
+        }
+
+        /** Null if neither has happened. */
+        @Nullable
+        Exception interruption() {
+            if (timeout != null && clock.hasPassed(beganNanos + timeout.toNanos())) {
+                return new ListenerTimeoutException(listenerId, timeout);
+            }
+            return Interrupts.hasHit(delivery) ? Interrupts.failure() : null;
+        }
     }
 
     private @Nullable Object invoke(ListenerMessage message) throws Exception {

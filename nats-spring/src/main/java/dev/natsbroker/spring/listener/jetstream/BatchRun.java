@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
+import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.jetstream.handling.RepeatedMessagesException;
 import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
 import dev.natsbroker.spring.support.converter.SchemaWait;
@@ -12,9 +13,9 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -36,7 +37,7 @@ final class BatchRun {
 
     private final JetStreamBatchHandler handler;
     private final DeliveryBatch batch;
-    private final BooleanSupplier isStopping;
+
     private final Predicate<ListenerDelivery> mayWaitForSchema;
 
     /** The parts that are still to be handled, as indexes, in the order of the stream. */
@@ -49,17 +50,11 @@ final class BatchRun {
     private int failedAlone;
     private boolean hasSucceeded;
 
-    /** Whether the transaction of the latest call was rolled back. */
-    private boolean wasRolledBack;
+    BatchRun(JetStreamBatchHandler handler, DeliveryBatch batch, Predicate<ListenerDelivery> mayWaitForSchema) {
 
-    BatchRun(
-            JetStreamBatchHandler handler,
-            DeliveryBatch batch,
-            BooleanSupplier isStopping,
-            Predicate<ListenerDelivery> mayWaitForSchema) {
         this.handler = handler;
         this.batch = batch;
-        this.isStopping = isStopping;
+
         this.mayWaitForSchema = mayWaitForSchema;
     }
 
@@ -87,34 +82,38 @@ final class BatchRun {
 
     private void call(List<Integer> part) {
         DeliveryBatch some = batch.of(part);
-        try {
+        TransactionWatch transactions = TransactionWatch.open();
+        try (transactions) {
             SchemaWait.run(
                     () -> callOnce(some), () -> some.deliveries().stream().anyMatch(mayWaitForSchema));
             succeeded();
         } catch (RepeatedMessagesException e) {
-            repeatWithout(part, e.indexes());
+            repeatWithout(part, 0, e.indexes());
         } catch (BatchFailureException e) {
             if (SchemaWait.isIncoming(e) && some.deliveries().get(0).intake().isOrdered()) {
-                failedAsWhole(part, e, wasRolledBack); // no message may overtake the one that lacks its schema
+                // No message may overtake the one that lacks its schema.
+                failedAsWhole(part, e, transactions.hasRolledBack());
             } else {
-                failedInPart(part, e, e.leavesOthersUnhandled() || wasRolledBack);
+                failedInPart(part, e, e.countHandled(part.size(), transactions));
             }
         } catch (Throwable e) { // including errors: the parts that have committed must be acknowledged
-            failedAsWhole(part, e, wasRolledBack);
+            failedAsWhole(part, e, transactions.hasRolledBack());
         }
-        if (isStopping.getAsBoolean()) {
+        if (some.deliveries().get(0).isInterrupted()) {
             failRest(new InterruptedException("The listener is stopping"));
         }
     }
 
     private void callOnce(DeliveryBatch some) throws Exception {
-        TransactionWatch transactions = TransactionWatch.open();
-        try (transactions) {
+        ListenerDelivery first = some.deliveries().get(0);
+        try {
             handler.onMessages(
                     some.deliveries().stream().map(ListenerDelivery::message).toList(), some);
-        } finally {
-            wasRolledBack = transactions.isRolledBack();
+        } catch (BatchFailureException e) {
+            Interrupts.check(first); // it would vouch for the other messages
+            throw e;
         }
+        Interrupts.check(first);
     }
 
     private void succeeded() {
@@ -126,7 +125,7 @@ final class BatchRun {
         undivided.clear();
     }
 
-    private void failedInPart(List<Integer> part, BatchFailureException failure, boolean areOthersUnhandled) {
+    private void failedInPart(List<Integer> part, BatchFailureException failure, int handled) {
         Map<Integer, Throwable> named = failure.getFailures();
         if (named.isEmpty() || named.keySet().stream().anyMatch(index -> index < 0 || index >= part.size())) {
             fail(
@@ -135,14 +134,12 @@ final class BatchRun {
                             "A batch of " + part.size() + " messages has no indexes " + named.keySet(), failure));
             return;
         }
-        named.forEach((index, cause) -> failures.put(part.get(index), cause));
-        if (areOthersUnhandled) {
-            repeatWithout(part, named.keySet());
-        }
+        named.forEach((index, cause) -> failures.put(part.get(index), Objects.requireNonNullElse(cause, failure)));
+        repeatWithout(part, handled, named.keySet());
     }
 
-    private void repeatWithout(List<Integer> part, Collection<Integer> positions) {
-        parts.addFirst(IntStream.range(0, part.size())
+    private void repeatWithout(List<Integer> part, int from, Collection<Integer> positions) {
+        parts.addFirst(IntStream.range(from, part.size())
                 .filter(position -> !positions.contains(position))
                 .mapToObj(part::get)
                 .toList());

@@ -125,7 +125,8 @@ final class ConsumerFeed implements Recovery.Target {
                 JetStreamConsumption.isAcknowledged(consumer, settings),
                 shared::connection,
                 parts.counters(),
-                parts.failedMessages());
+                parts.failedMessages(),
+                parts.clock());
         this.intake = new Intake(
                 parts,
                 failures,

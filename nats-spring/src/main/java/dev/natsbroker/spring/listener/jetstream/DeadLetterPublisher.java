@@ -45,31 +45,24 @@ public final class DeadLetterPublisher {
     }
 
     /**
-     * Publishes a stream message as a dead letter. When this returns, it has been delivered and the original may be terminated.
+     * Publishes a stream message as a dead letter. When this returns, a stream has stored it and the original may be terminated.
      *
      * @param cause why the message could not be processed
-     * @throws NatsException if the dead letter was not delivered, or the outcome is unknown
+     * @throws NatsException if the dead letter was not stored, or the outcome is unknown
      */
     public void publish(Message message, Throwable cause) {
         publish(message.getConnection(), DeadLetter.of(message, cause));
     }
 
     /**
-     * Publishes a dead letter and waits until it is delivered. It is split into parts if it exceeds the size limit of the server or the
+     * Publishes a dead letter and waits until it is stored. It is split into parts if it exceeds the size limit of the server or the
      * stream. Idempotent within the duplicate window of the dead letter stream.
      *
-     * @throws NatsException if the dead letter was not delivered, or the outcome is unknown
+     * @throws NatsException if the dead letter was not stored, or the outcome is unknown
      */
     void publish(Connection connection, DeadLetter letter) {
         String subject = letter.subject(template);
-        boolean stored =
-                publishWithin(Long.MAX_VALUE, connection, subject, letter.from(domainOf(connection, letter.stream())));
-        if (!stored) {
-            log.warn(
-                    "Dead letter for {} is not stored: '{}' has subscribers, but no stream captures it",
-                    letter,
-                    subject);
-        }
+        publishWithin(Long.MAX_VALUE, connection, subject, letter.from(domainOf(connection, letter.stream())));
     }
 
     /** The domain that has the stream, which a prefix does not tell; empty if it has no name, or does not respond. */
@@ -115,20 +108,19 @@ public final class DeadLetterPublisher {
     }
 
     /** Publishes in messages of at most {@code limit} bytes, or smaller ones if the server reports a lower limit. */
-    private boolean publishWithin(long limit, Connection connection, String subject, DeadLetter letter) {
+    private void publishWithin(long limit, Connection connection, String subject, DeadLetter letter) {
         try {
-            boolean stored = true;
+
             for (DeadLetterPart part : DeadLetterPart.of(letter, limit)) {
-                stored &= publisher.publish(connection, subject, part.headers(), part.payload(), part.id(), false)
-                        != null;
+                publisher.publish(connection, subject, part.headers(), part.payload(), part.id(), false);
             }
-            return stored;
+
         } catch (PayloadTooLargeException e) {
             if (e.getLimit() >= limit) {
                 throw e;
             }
             log.warn("Dead letter for {} is too large for one message: {}", letter, e.getMessage());
-            return publishWithin(e.getLimit(), connection, subject, letter);
+            publishWithin(e.getLimit(), connection, subject, letter);
         }
     }
 }

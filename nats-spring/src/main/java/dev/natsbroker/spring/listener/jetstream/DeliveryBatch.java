@@ -3,6 +3,7 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Acknowledges all deliveries of a batch. Thread-safe. */
 record DeliveryBatch(List<ListenerDelivery> deliveries) implements Ack {
@@ -12,6 +13,14 @@ record DeliveryBatch(List<ListenerDelivery> deliveries) implements Ack {
             return List.of(one);
         }
         return ack instanceof DeliveryBatch batch ? batch.deliveries : List.of();
+    }
+
+    /** The first of those. */
+    static @Nullable ListenerDelivery firstOf(Ack ack) {
+        if (ack instanceof ListenerDelivery one) {
+            return one;
+        }
+        return ack instanceof DeliveryBatch batch && !batch.deliveries.isEmpty() ? batch.deliveries.get(0) : null;
     }
 
     /** Returns a handle for the deliveries at the given indexes. */

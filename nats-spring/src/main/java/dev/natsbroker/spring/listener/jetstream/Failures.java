@@ -1,10 +1,13 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
 import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
+import dev.natsbroker.spring.listener.jetstream.handling.UnsentProblem;
+import dev.natsbroker.spring.listener.jetstream.outbound.UnsentResultException;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
 import io.nats.client.api.RetentionPolicy;
@@ -31,6 +34,7 @@ final class Failures {
     private final Supplier<Connection> connection;
     private final Counters counters;
     private final FailedMessages messages;
+    private final UnsentProblem unsent;
 
     /** The consumer's max deliver; 0 or less for no limit. Set when the consumer is known. */
     private volatile long maxDeliver;
@@ -44,7 +48,8 @@ final class Failures {
             boolean acknowledged,
             Supplier<Connection> connection,
             Counters counters,
-            FailedMessages messages) {
+            FailedMessages messages,
+            NatsClock clock) {
         this.listener = settings.id();
         this.errorHandler = settings.errorHandler();
         this.retryInterval = settings.retryInterval();
@@ -54,6 +59,12 @@ final class Failures {
         this.connection = connection;
         this.counters = counters;
         this.messages = messages;
+        this.unsent = new UnsentProblem(clock, retryInterval);
+    }
+
+    @Nullable
+    String problem() {
+        return unsent.text();
     }
 
     void setMaxDeliver(long value) {
@@ -80,6 +91,7 @@ final class Failures {
 
     /** The handler of {@code delivery} returned. */
     void succeeded(Delivery delivery) {
+        unsent.forget(delivery);
         messages.forget(delivery.message());
     }
 
@@ -89,6 +101,9 @@ final class Failures {
         if (delivery.isSettled()) {
             log.error("Listener '{}' failed after it had settled {}", listener, delivery, failure);
             return;
+        }
+        if (failure.getCause() instanceof UnsentResultException reason) {
+            unsent.note(delivery, "result", reason);
         }
         settle(delivery, failure, action(delivery, failure));
     }
@@ -152,6 +167,7 @@ final class Failures {
     }
 
     private void end(Delivery delivery, String reason) {
+        unsent.forget(delivery);
         delivery.term(reason);
         messages.forget(delivery.message());
     }
@@ -161,6 +177,7 @@ final class Failures {
         try {
             if (isForServer(letter)) {
                 countDeadLetter(delivery, failure);
+                unsent.forget(delivery);
                 delivery.sendTerm(letter.termReason());
                 messages.forget(delivery.message());
             } else if (deadLetters != null) {
@@ -231,6 +248,7 @@ final class Failures {
                     failure);
             return;
         }
+        unsent.note(delivery, "dead letter", reason);
         int tries = messages.countLetter(delivery.message(), failure);
         if (tries == 1) {
             log.error(

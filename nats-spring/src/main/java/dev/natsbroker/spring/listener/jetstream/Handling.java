@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.jetstream.Intake.State;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
+import dev.natsbroker.spring.listener.jetstream.handling.Settlement;
 import dev.natsbroker.spring.listener.jetstream.handling.WorkerWatch;
 import io.nats.client.Message;
 import java.time.Duration;
@@ -53,8 +54,7 @@ final class Handling implements Worker.WorkerListener {
     /** Keeps {@link #hold} from coming between the look at the state and the queueing of a pack. */
     private final Lock admission = new ReentrantLock();
 
-    private volatile boolean ending;
-    private volatile boolean stopping;
+    private volatile Settlement.Stop stopState = Settlement.Stop.NOT_BEGUN;
 
     Handling(JetStreamConsumption.Parts parts, boolean acknowledged, Worker.Handlers handlers, Runnable onReleased) {
         this.settings = parts.settings();
@@ -246,13 +246,8 @@ final class Handling implements Worker.WorkerListener {
     }
 
     @Override
-    public boolean isEnding() {
-        return ending;
-    }
-
-    @Override
-    public boolean isStopping() {
-        return stopping;
+    public Settlement.Stop stopState() {
+        return stopState;
     }
 
     /**
@@ -260,7 +255,7 @@ final class Handling implements Worker.WorkerListener {
      * Interrupts the workers after {@code limit}.
      */
     void stop(Duration limit) {
-        ending = true;
+        stopState = Settlement.Stop.WAITING;
         queue.end();
         List<ListenerDelivery> left = new ArrayList<>();
         try {
@@ -271,7 +266,7 @@ final class Handling implements Worker.WorkerListener {
                 interrupt();
             }
         } catch (InterruptedException e) {
-            stopping = true;
+            stopState = Settlement.Stop.INTERRUPTING;
             leaveNothing(left);
             workers.forEach(Worker::interrupt);
             Thread.currentThread().interrupt();
@@ -287,7 +282,7 @@ final class Handling implements Worker.WorkerListener {
     }
 
     private void interrupt() throws InterruptedException {
-        stopping = true;
+        stopState = Settlement.Stop.INTERRUPTING;
         workers.forEach(Worker::interrupt);
         // In real time, which is what a thread needs to wake up.
         if (!ended.await(AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS)) {

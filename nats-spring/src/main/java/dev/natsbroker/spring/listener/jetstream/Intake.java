@@ -101,7 +101,8 @@ final class Intake {
 
     @Nullable
     String problem() {
-        return check == null ? null : check.problem();
+        String misplaced = check == null ? null : check.problem();
+        return misplaced == null ? failures.problem() : misplaced;
     }
 
     /** Adapts to the consumer, before its first message. */

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.CurrentHandler;
@@ -223,6 +224,11 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     @Override
     protected void doStart(Connection connection) {
         startFailure = null;
+        if (!hasRun && handlers.single() instanceof JetStreamMethodHandler method) {
+            // Streams are declared on the default connection.
+            method.sendResultsBy(
+                    settings, getConnectionName().equals(NatsConnections.DEFAULT) ? streams.subjects() : List.of());
+        }
         hasRun = true;
         JetStreamConsumption started = new JetStreamConsumption(
                 new JetStreamConsumption.Parts(

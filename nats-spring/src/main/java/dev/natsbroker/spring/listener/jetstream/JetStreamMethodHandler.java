@@ -2,6 +2,8 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.jetstream.outbound.Result;
+import dev.natsbroker.spring.listener.jetstream.outbound.ResultPublisher;
+import dev.natsbroker.spring.listener.jetstream.outbound.UnsentResultException;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.MessageKeys;
@@ -37,7 +39,8 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private final Function<Message, Call> calls;
     private final List<Call> allCalls;
     private final PayloadConverters converters;
-    private final ResultPublisher results;
+    private final ListenerObservation observation;
+    private volatile ResultPublisher results;
 
     /**
      * Creates a handler.
@@ -70,7 +73,8 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         this.calls = message -> call;
         this.allCalls = List.of(call);
         this.converters = converters;
-        this.results = new ResultPublisher(settings, observation);
+        this.observation = observation;
+        this.results = resultPublisher(settings, List.of());
     }
 
     /** Creates a handler that invokes the method which {@code selector} chooses for each message. */
@@ -88,12 +92,22 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         this.calls = message -> Objects.requireNonNull(all.get(selector.select(message)));
         this.allCalls = List.copyOf(all.values());
         this.converters = converters;
-        this.results = new ResultPublisher(settings, observation);
+        this.observation = observation;
+        this.results = resultPublisher(settings, List.of());
     }
 
     /** Sets where to find the advice around each method; call it before the listener starts. */
     public void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
         allCalls.forEach(call -> call.method.setAdvice(source));
+    }
+
+    /** Called by the container, which knows the connection's domain and the subjects of the declared streams, before its first start. */
+    void sendResultsBy(ListenerSettings settings, List<String> declared) {
+        results = resultPublisher(settings, declared);
+    }
+
+    private ResultPublisher resultPublisher(ListenerSettings settings, List<String> declared) {
+        return new ResultPublisher(settings.jetStreamOptions(), settings.confirmTimeout(), declared, observation);
     }
 
     /** Called before the consumer's first message. */
@@ -107,8 +121,16 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         Object value = call.invoke(message, ack, null);
         if (value != null) {
             for (Result result : resultsOf(call, message, value)) {
-                results.publish(message, result);
+                publish(message, result);
             }
+        }
+    }
+
+    private void publish(Message source, Result result) {
+        try {
+            results.publish(source, result);
+        } catch (UnsentResultException e) {
+            throw new RetryLaterException(String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -8,7 +8,9 @@ import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
 import dev.natsbroker.spring.listener.jetstream.handling.GatheredAcks;
+import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
+import dev.natsbroker.spring.listener.jetstream.handling.Settlement;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.RolledBackException;
@@ -16,7 +18,7 @@ import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.Lock;
@@ -60,11 +62,7 @@ final class Worker implements Runnable {
         /** The worker has ended. */
         void ended();
 
-        /** Whether the container has begun to stop, and receives no more messages. */
-        boolean isEnding();
-
-        /** Whether the container is stopping and has interrupted the handlers, so that their exceptions do not count as failures. */
-        boolean isStopping();
+        Settlement.Stop stopState();
     }
 
     /**
@@ -143,6 +141,7 @@ final class Worker implements Runnable {
 
     /** Interrupts the handler. */
     void interrupt() {
+        forEachHeld(ListenerDelivery::noteInterrupt);
         Thread running = thread;
         if (running != null) {
             running.interrupt();
@@ -218,18 +217,19 @@ final class Worker implements Runnable {
         }
         counters.countReceived();
         Message message = delivery.message();
-        if (handler == null || observer.observe(message, () -> deliver(delivery, handler), e -> failed(delivery, e))) {
-            succeeded(delivery);
+        if (handler == null || observer.observe(message, () -> deliver(delivery, handler), e -> settle(delivery, e))) {
+            settle(delivery, null);
         }
         hasWaitedForSchema = false;
     }
 
     private void deliver(ListenerDelivery delivery, JetStreamMessageHandler handler) throws Exception {
         SchemaWait.run(() -> handler.onMessage(delivery.message(), delivery), () -> mayWaitForSchema(delivery));
+        Interrupts.check(delivery);
     }
 
     private boolean mayWaitForSchema(ListenerDelivery delivery) {
-        boolean waits = delivery.intake().waitsForSchemas() && !listener.isEnding();
+        boolean waits = delivery.intake().waitsForSchemas() && listener.stopState() == Settlement.Stop.NOT_BEGUN;
         if (waits) {
             hasWaitedForSchema = true;
         }
@@ -248,13 +248,18 @@ final class Worker implements Runnable {
             intake.leaveForNextStart(delivery);
             return true;
         }
+        if (listener.stopState() == Settlement.Stop.INTERRUPTING) { // taken too late to be marked as interrupted
+            counters.countReceived();
+            settle(delivery, Interrupts.failure());
+            return true;
+        }
         if (intake.otherReleases().takeUnasked(delivery) || intake.failures().giveUpAgain(delivery)) {
             return true;
         }
         RuntimeException objection = intake.objectionTo(delivery.message());
         if (objection != null) {
             counters.countReceived();
-            failed(delivery, objection);
+            settle(delivery, objection);
         }
         return objection != null;
     }
@@ -304,37 +309,55 @@ final class Worker implements Runnable {
 
     private void call(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
         deliveries.forEach(delivery -> counters.countReceived());
-        BatchRun run = new BatchRun(batch, new DeliveryBatch(deliveries), listener::isStopping, this::mayWaitForSchema);
+        BatchRun run = new BatchRun(batch, new DeliveryBatch(deliveries), this::mayWaitForSchema);
         if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
-            deliveries.forEach(this::succeeded);
+            deliveries.forEach(delivery -> settle(delivery, null));
         }
         hasWaitedForSchema = false;
     }
 
     private void batchFailed(List<ListenerDelivery> deliveries, Throwable failure) {
-        if (failure instanceof BatchFailureException partly) {
-            settle(deliveries, partly.getFailures());
-        } else {
-            deliveries.forEach(delivery -> failed(delivery, failure));
+        for (int i = 0; i < deliveries.size(); i++) {
+            settle(
+                    deliveries.get(i),
+                    failure instanceof BatchFailureException partly
+                            ? partly.getFailures().get(i)
+                            : failure);
         }
     }
 
-    private void settle(List<ListenerDelivery> deliveries, Map<Integer, Throwable> failures) {
-        for (int i = 0; i < deliveries.size(); i++) {
-            Throwable failure = failures.get(i);
-            if (failure == null) {
-                succeeded(deliveries.get(i));
-            } else {
-                failed(deliveries.get(i), failure);
+    /** @param thrown null if the call has returned */
+    private void settle(ListenerDelivery delivery, @Nullable Throwable thrown) {
+        Throwable failure =
+                thrown == null && delivery.isAckRolledBack() ? new RolledBackException(settings.id()) : thrown;
+        if (failure != null) {
+            Thread.interrupted(); // the flag would fail the nak or the dead letter, and end this worker
+            gathered.send(); // so that a nak or a dead letter does not overtake them
+            counters.countFailed();
+        }
+        Intake intake = delivery.intake();
+        switch (Settlement.of(failure, listener.stopState(), intake.isOrdered(), delivery.canGoBack())) {
+            case ACKNOWLEDGE -> succeeded(delivery);
+            case GIVE_BACK -> giveBack(delivery, String.valueOf(failure));
+            case LEAVE_FOR_NEXT_START -> intake.leaveForNextStart(delivery);
+            case HANDLE_FAILURE -> {
+                if (!intake.otherReleases().takeFailed(delivery)) {
+                    intake.failures().failed(delivery, Objects.requireNonNull(failure));
+                }
             }
         }
     }
 
+    private void giveBack(ListenerDelivery delivery, String reason) {
+        log.info(
+                "Listener '{}' was interrupted at {}, which is returned to the server: {}",
+                settings.id(),
+                delivery,
+                reason);
+        delivery.giveBack();
+    }
+
     private void succeeded(ListenerDelivery delivery) {
-        if (delivery.isAckRolledBack()) {
-            failed(delivery, new RolledBackException(settings.id()));
-            return;
-        }
         counters.countProcessed();
         delivery.intake().failures().succeeded(delivery);
         switch (settings.ackMode()) {
@@ -417,24 +440,6 @@ final class Worker implements Runnable {
         currentCount = 0;
         if (handled > 0) {
             listener.released(handled);
-        }
-    }
-
-    private void failed(ListenerDelivery delivery, Throwable failure) {
-        gathered.send(); // so that a nak or a dead letter does not overtake them
-        counters.countFailed();
-        if (listener.isEnding() && delivery.intake().isOrdered() && SchemaWait.isIncoming(failure)) {
-            delivery.intake().leaveForNextStart(delivery);
-        } else if (listener.isStopping() && delivery.canGoBack()) {
-            // interrupted code rarely throws an InterruptedException, and an interrupt is not the message's fault
-            log.info(
-                    "Listener '{}' was interrupted at {}, which is returned to the server: {}",
-                    settings.id(),
-                    delivery,
-                    failure.toString());
-            delivery.giveBack();
-        } else if (!delivery.intake().otherReleases().takeFailed(delivery)) {
-            delivery.intake().failures().failed(delivery, failure);
         }
     }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.Message;
@@ -170,7 +171,7 @@ class JetStreamFailureTest {
     }
 
     @Test
-    void shouldGiveDeadLettersToSubscribersWhereNoStreamTakesThem() throws Exception {
+    void shouldNotTakeASubscriberForTheStreamOfDeadLetters() throws Exception {
         // given
         Subscription subscriber = fixture.connection().subscribe("dead.*.*." + fixture.subject(">"));
         fixture.connection().flush(LIMIT);
@@ -181,6 +182,7 @@ class JetStreamFailureTest {
                 fixture.consumerSettings(),
                 fixture.settings()
                         .errorHandler(quickRetries(1))
+                        .confirmTimeout(Wait.BRIEF)
                         .deadLetterSubject("dead.{stream}.{consumer}.{subject}"),
                 this::failAlways);
 
@@ -188,7 +190,8 @@ class JetStreamFailureTest {
         Message letter = subscriber.nextMessage(LIMIT);
         assertThat(letter.getSubject())
                 .isEqualTo("dead." + fixture.stream() + "." + fixture.consumer() + "." + fixture.subject("a"));
-        fixture.awaitAllAcknowledged(1);
+        await().until(() -> fixture.consumerInfo().getDelivered().getConsumerSequence() > 1);
+        assertThat(fixture.consumerInfo().getNumAckPending()).isOne();
     }
 
     @Test

@@ -35,6 +35,7 @@ public abstract class Delivery {
     private final @Nullable SharedAcks shared;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean settled;
+    private volatile boolean isInterrupted;
     private volatile DeferredAck deferred = DeferredAck.NONE;
 
     /** Whether an ack waits for {@link #releaseAcks}. Changed under the lock. */
@@ -90,6 +91,15 @@ public abstract class Delivery {
 
     long ackWaitBeginsNanos() {
         return ackWaitBeginsNanos;
+    }
+
+    /** Notes that a stop interrupts its handler, which may hide that by clearing the thread's flag. */
+    public void noteInterrupt() {
+        isInterrupted = true;
+    }
+
+    public boolean isInterrupted() {
+        return isInterrupted;
     }
 
     public void ack() {

@@ -10,45 +10,41 @@ import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.client.producer.PublishFailure;
 import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.core.JetStreamException;
-import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;
-import dev.natsbroker.spring.core.NoRespondersException;
+import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.core.PublishFailures;
-import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
-import io.nats.client.Message;
-import io.nats.client.Subscription;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Publishes with confirmation: when the call returns, the message has been stored by the stream that captures its subject or, without one, has
- * reached the subscribers. Calls block. Thread-safe.
- */
+/** Publishes a message that a stream must store: when the call returns, the stream has acknowledged it. Calls block. Thread-safe. */
 public final class ConfirmedPublisher {
-    private static final int SUBJECTS_KNOWN_MAX = 1_000;
+    /** A subscriber in the place of a stream never answers, and each attempt keeps a worker from its other messages. */
+    private static final Duration TIMEOUT_WITHOUT_STREAM = Duration.ofMillis(500);
 
     private final JetStreamOptions options;
     private final Duration timeout;
 
-    /** Caches which subjects a stream captures, to avoid a lookup per message. */
-    private final Map<String, Boolean> stored = new ConcurrentHashMap<>();
+    /** A request that the user may not send ends only with its timeout. */
+    private final JetStreamOptions lookups;
+
+    private volatile boolean wasUnanswered;
 
     public ConfirmedPublisher(JetStreamOptions options, Duration timeout) {
         this.options = options;
+        this.lookups = JetStreamOptions.builder(options).requestTimeout(timeout).build();
         this.timeout = timeout;
     }
 
@@ -57,10 +53,8 @@ public final class ConfirmedPublisher {
      *
      * @param messageId the id for deduplication within the stream's duplicate window
      * @param isRepeat whether the message may have been published for an earlier delivery
-     * @return the stream's acknowledgement; null if no stream has the subject
-     * @throws NatsException if the message was not delivered, or the outcome is unknown
+     * @throws NatsException if the message was not stored, or the outcome is unknown
      */
-    @Nullable
     public PublishAck publish(
             Connection connection,
             String subject,
@@ -68,30 +62,33 @@ public final class ConfirmedPublisher {
             byte[] payload,
             String messageId,
             boolean isRepeat) {
+        Headers all = withId(connection, subject, headers, payload, messageId);
+        Duration limit = wasUnanswered && lookUp(connection, subject) == Lookup.NO_STREAM
+                ? Collections.min(List.of(timeout, TIMEOUT_WITHOUT_STREAM))
+                : timeout;
+        try {
+            PublishAck ack =
+                    publishToStream(connection, new StreamMessage(subject, all, payload, Timeouts.of(limit), isRepeat));
+            wasUnanswered = false;
+            return ack;
+        } catch (NatsTimeoutException e) {
+            wasUnanswered = true;
+            throw new NatsTimeoutException(
+                    e.getMessage() + ". A stream must have this subject; a subscriber does not count", e);
+        } catch (IllegalArgumentException e) {
+            throw new NatsException("Message to '" + subject + "' cannot be sent: " + e.getMessage(), e);
+        } catch (IllegalStateException e) {
+            throw new NatsConnectionException("Message to '" + subject + "' was not sent: " + e.getMessage(), e);
+        }
+    }
+
+    /** @throws PayloadTooLargeException if the server would not take the message */
+    static Headers withId(
+            Connection connection, String subject, @Nullable Headers headers, byte[] payload, String messageId) {
         Headers all = new Headers(headers);
         all.put(NatsJetStreamConstants.MSG_ID_HDR, messageId);
         OutboundMessage.requireFits(connection, subject, all, payload);
-        try {
-            if (!isStored(connection, subject)) {
-                publishToSubscribers(connection, subject, all, payload);
-                return null;
-            }
-            return publishToStream(
-                    connection, new StreamMessage(subject, all, payload, Timeouts.of(timeout), isRepeat));
-        } catch (JetStreamApiException e) {
-            throw JetStreamFailures.refused("Publishing to '" + subject + "'", e);
-        } catch (IOException e) {
-            throw JetStreamFailures.unanswered("Publishing to '" + subject + "'", connection, e);
-        } catch (IllegalArgumentException e) {
-            throw new NatsException("Message to '" + subject + "' cannot be sent: " + e.getMessage(), e);
-        } catch (TimeoutException | IllegalStateException e) {
-            throw new NatsConnectionException(
-                    "Message to '" + subject + "' was not confirmed by the server within " + timeout, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NatsConnectionException(
-                    "Interrupted before the message to '" + subject + "' was confirmed by the server", e);
-        }
+        return all;
     }
 
     private PublishAck publishToStream(Connection connection, StreamMessage message) {
@@ -107,28 +104,33 @@ public final class ConfirmedPublisher {
             if (e.getErrorCode() != 0) {
                 throw e;
             }
-            // The stream has no leader, or is gone. Neither is the fault of the message, and the next attempt looks
-            // again.
-            stored.remove(subject);
+            // The stream has no leader, or is gone. Neither is the fault of the message.
             throw new NatsConnectionException(String.valueOf(e.getMessage()), e);
         }
     }
 
     /** The stream's size limit is lower than the server's. */
     private PayloadTooLargeException tooLarge(Connection connection, String subject, long size) {
+        OptionalLong limit = limitOf(connection, subject);
+        String what = "Message to '" + subject + "' with its headers";
+        return limit.isPresent()
+                ? new PayloadTooLargeException(what, size, limit.getAsLong())
+                : new PayloadTooLargeException(
+                        what + ", whose stream does not tell its limit, so that half is assumed,", size, size / 2);
+    }
+
+    private OptionalLong limitOf(Connection connection, String subject) {
         try {
-            JetStreamManagement jsm = connection.jetStreamManagement(options);
+            JetStreamManagement jsm = connection.jetStreamManagement(lookups);
             String partitioned =
                     Producers.of(connection, options).partitions().routes().streamNameOf(subject);
-            String stream = streamsOf(jsm, partitioned == null ? subject : partitioned + ".0." + subject)
-                    .get(0);
-            long limit = jsm.getStreamInfo(stream).getConfiguration().getMaximumMessageSize();
-            return new PayloadTooLargeException("Message to '" + subject + "' with its headers", size, limit);
-        } catch (JetStreamApiException e) {
-            throw JetStreamFailures.refused("Looking for the limit of the stream at '" + subject + "'", e);
-        } catch (IOException e) {
-            throw JetStreamFailures.unanswered(
-                    "Looking for the limit of the stream at '" + subject + "'", connection, e);
+            List<String> streams = streamsOf(jsm, partitioned == null ? subject : partitioned + ".0." + subject);
+            return streams.isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(
+                            jsm.getStreamInfo(streams.get(0)).getConfiguration().getMaximumMessageSize());
+        } catch (IOException | JetStreamApiException e) {
+            return OptionalLong.empty();
         }
     }
 
@@ -138,43 +140,23 @@ public final class ConfirmedPublisher {
         return streams.getStreamNames(subject.replace("\\", "\\\\").replace("\"", "\\\""));
     }
 
-    private boolean isStored(Connection connection, String subject) throws IOException, JetStreamApiException {
-        if (stored.containsKey(subject)) {
-            return true;
-        }
-        PartitionRouter partitions = Producers.of(connection, options).partitions();
-        boolean found = partitions.routes().streamNameOf(subject) != null
-                || !streamsOf(connection.jetStreamManagement(options), subject).isEmpty()
-                || partitions.discoverOften(subject);
-        if (found && stored.size() < SUBJECTS_KNOWN_MAX) {
-            stored.put(subject, true);
-        }
-        return found;
+    /** What the server says of a subject. It does not know the streams of other accounts and domains. */
+    enum Lookup {
+        STREAM,
+        NO_STREAM,
+        NO_ANSWER
     }
 
-    /**
-     * The server sends "no responders" immediately, and always before it responds to the flush. Both pass through the connection's reader, so
-     * that status is in the subscription's queue when the flush returns.
-     */
-    private void publishToSubscribers(Connection connection, String subject, @Nullable Headers headers, byte[] payload)
-            throws TimeoutException, InterruptedException {
-        String inbox = connection.createInbox();
-        Subscription answers = connection.subscribe(inbox);
+    Lookup lookUp(Connection connection, String subject) {
         try {
-            connection.publish(subject, inbox, headers, payload);
-            RoundTrips.flush(connection, timeout);
-            Message answer = answers.nextMessage(1);
-            boolean refused = answer != null
-                    && answer.isStatusMessage()
-                    && answer.getStatus().isNoResponders();
-            if (refused || connection.getOptions().isNoNoResponders()) {
-                throw new NoRespondersException(
-                        "There is no receiver for messages on '" + subject
-                                + "': no stream and no subscriber; add a stream for it",
-                        null);
-            }
-        } finally {
-            answers.unsubscribe();
+            PartitionRouter partitions = Producers.of(connection, options).partitions();
+            boolean isFound = partitions.routes().streamNameOf(subject) != null
+                    || !streamsOf(connection.jetStreamManagement(lookups), subject)
+                            .isEmpty()
+                    || partitions.discoverOften(subject);
+            return isFound ? Lookup.STREAM : Lookup.NO_STREAM;
+        } catch (IOException | JetStreamApiException | IllegalStateException e) {
+            return Lookup.NO_ANSWER;
         }
     }
 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * published must keep that id when its message is redelivered. So only consumers that are marked when they are created use the
  * {@linkplain ListenerMessageIds position} at once. Calls block. Thread-safe.
  */
-public final class ResultIds {
+final class ResultIds {
 
     /** Publishes one result. */
-    public interface Publisher {
+    interface Publisher {
         /** Returns the acknowledgement; null if no stream has the subject. */
         @Nullable
         PublishAck publish(String id);
@@ -37,11 +37,11 @@ public final class ResultIds {
     /** The streams or partitions whose consumer is not marked. */
     private final Set<String> bySequence = ConcurrentHashMap.newKeySet();
 
-    public ResultIds(JetStreamOptions options) {
+    ResultIds(JetStreamOptions options) {
         this.options = options;
     }
 
-    public void use(ConsumerInfo consumer) {
+    void use(ConsumerInfo consumer) {
         if (ResultIdScheme.isByPosition(consumer)) {
             bySequence.remove(consumer.getStreamName());
         } else {
@@ -50,7 +50,7 @@ public final class ResultIds {
     }
 
     /** Publishes a result so that its stream stores it once. */
-    public void publishOnce(Message source, Result result, Publisher publisher) {
+    void publishOnce(Message source, Result result, Publisher publisher) {
         if (bySequence.contains(source.metaData().getStream())) {
             ListenerMessageIds.addSourceTime(source.metaData(), result.headers());
             PublishAck ack =

@@ -1,0 +1,27 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import dev.natsbroker.spring.transaction.TransactionWatch;
+import java.util.Map;
+
+/**
+ * Thrown by a batch handler that stops at its first failure. The messages before that have succeeded, and the handler is called again with those
+ * behind it. After a rollback it also gets the earlier ones again, unless {@link #othersCommitted} is set.
+ *
+ * @since 0.6.0
+ */
+public class BatchStoppedException extends BatchFailureException {
+    private static final long serialVersionUID = 1L;
+
+    private final int index;
+
+    /** Creates an exception for the message with this zero-based index in the batch. */
+    public BatchStoppedException(int index, Throwable cause) {
+        super(Map.of(index, cause));
+        this.index = index;
+    }
+
+    @Override
+    int countHandled(int size, TransactionWatch transactions) {
+        return Math.min(index, super.countHandled(size, transactions));
+    }
+}

@@ -1,0 +1,12 @@
+package dev.natsbroker.spring.listener.jetstream.outbound;
+
+import dev.natsbroker.spring.NatsException;
+
+/** A result cannot be published for now, through no fault of its message. */
+public final class UnsentResultException extends NatsException {
+    private static final long serialVersionUID = 1L;
+
+    UnsentResultException(NatsException cause) {
+        super(String.valueOf(cause.getMessage()), cause);
+    }
+}
