@@ -1,14 +1,13 @@
 package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.client.wire.ConnectionName;
+import dev.natsbroker.spring.support.Denials;
 import io.nats.client.Connection;
 import io.nats.client.ForceReconnectOptions;
 import io.nats.client.api.ServerInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,9 +20,6 @@ public final class ServerLink {
     private static final Logger log = LoggerFactory.getLogger(ServerLink.class);
     /** jnats would notice a server that has vanished only after minutes of unanswered pings, when the delivery timeout is over. */
     private static final Duration DEAD_AFTER = Duration.ofSeconds(30);
-
-    private static final Pattern DENIAL =
-            Pattern.compile("Permissions Violation for Publish to \"(.+?)\"", Pattern.CASE_INSENSITIVE);
 
     private final Connection connection;
     /** Of the socket on which the producer sends; null before the first. */
@@ -77,8 +73,7 @@ public final class ServerLink {
             return null;
         }
         lastError = error;
-        Matcher denial = DENIAL.matcher(error);
-        return denial.find() ? denial.group(1) : null;
+        return Denials.publishSubjectIn(error);
     }
 
     /** Blocks until the server has read all that was sent. Reconnects if nothing at all arrives for too long. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.support.Denials;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
@@ -86,8 +87,7 @@ public final class StreamLookup {
 
     /** A server tells of a missing permission only by an error on the connection; other silence may be an election. */
     private Answer withoutResponse(Throwable failure) {
-        String error = connection.getLastError();
-        if (error != null && error.contains(api)) {
+        if (api.equals(Denials.publishSubjectIn(connection.getLastError()))) {
             isDenied = true;
         }
         boolean hasNoResponders =

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.support.SubjectMatcher;
 import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
@@ -11,39 +12,21 @@ import org.jspecify.annotations.Nullable;
  * @param tokens with {@code *} for each variable
  * @param keyToken the index of the token that is the partition key; -1 if the key is not in the subject
  */
-record KeyedSubject(List<String> tokens, int keyToken) {
+record KeyedSubject(List<String> tokens, String filter, int keyToken) {
     static KeyedSubject parse(String template, @Nullable String keyName) {
         List<String> written = List.of(template.split("\\.", -1));
+        List<String> tokens =
+                written.stream().map(token -> isVariable(token) ? "*" : token).toList();
         return new KeyedSubject(
-                written.stream().map(token -> isVariable(token) ? "*" : token).toList(),
-                keyName == null ? -1 : written.indexOf("{" + keyName + "}"));
+                tokens, String.join(".", tokens), keyName == null ? -1 : written.indexOf("{" + keyName + "}"));
     }
 
     private static boolean isVariable(String token) {
         return token.length() > 2 && token.startsWith("{") && token.endsWith("}");
     }
 
-    String filter() {
-        return String.join(".", tokens);
-    }
-
     boolean matches(String subject) {
-        int start = 0;
-        for (int i = 0; i < tokens.size(); i++) {
-            if (start > subject.length()) {
-                return false;
-            }
-            String token = tokens.get(i);
-            if (token.equals(">")) {
-                return true;
-            }
-            int end = endOfToken(subject, start);
-            if (!token.equals("*") && (end - start != token.length() || !subject.startsWith(token, start))) {
-                return false;
-            }
-            start = end + 1;
-        }
-        return start > subject.length();
+        return SubjectMatcher.matches(filter, subject);
     }
 
     /** The key in a subject that {@link #matches}. */

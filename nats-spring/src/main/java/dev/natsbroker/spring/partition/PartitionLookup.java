@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.support.Denials;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
@@ -87,9 +88,7 @@ public final class PartitionLookup {
 
     /** Whether the user may not ask for the stream. A server tells that only by an error on the connection. */
     public boolean wasDenied(String stream) {
-        String error = String.valueOf(connection.getLastError());
-        return error.contains("Permissions Violation")
-                && error.contains("STREAM.INFO." + Partitioning.streamOf(stream, 0) + '"');
+        return Denials.wasRequestDenied(connection, "STREAM.INFO." + Partitioning.streamOf(stream, 0));
     }
 
     private @Nullable Partitioning askOthers(String stream) {

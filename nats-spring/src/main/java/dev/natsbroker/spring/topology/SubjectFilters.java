@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.support.SubjectMatcher;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,37 +39,11 @@ public record SubjectFilters(List<String> subjects) {
     /** Whether one of these matches all that {@code subject} matches. Allocates nothing. */
     public boolean covers(String subject) {
         for (int i = 0; i < subjects.size(); i++) {
-            if (covers(subjects.get(i), subject)) {
+            if (SubjectMatcher.covers(subjects.get(i), subject)) {
                 return true;
             }
         }
         return false;
-    }
-
-    public static boolean covers(String filter, String subject) {
-        int inFilter = 0;
-        int inSubject = 0;
-        while (inFilter < filter.length() && inSubject < subject.length()) {
-            int wanted = tokenLength(filter, inFilter);
-            int actual = tokenLength(subject, inSubject);
-            if (wanted == 1 && filter.charAt(inFilter) == '>') {
-                return true;
-            }
-            boolean matches = wanted == 1 && filter.charAt(inFilter) == '*'
-                    ? actual > 1 || subject.charAt(inSubject) != '>'
-                    : wanted == actual && filter.regionMatches(inFilter, subject, inSubject, wanted);
-            if (!matches) {
-                return false;
-            }
-            inFilter += wanted + 1;
-            inSubject += actual + 1;
-        }
-        return inFilter >= filter.length() && inSubject >= subject.length();
-    }
-
-    private static int tokenLength(String subject, int start) {
-        int dot = subject.indexOf('.', start);
-        return (dot < 0 ? subject.length() : dot) - start;
     }
 
     /** Those of these subjects that {@code other} does not cover. */

@@ -37,7 +37,7 @@ final class PackageTable {
         row("outbox.table", "transaction", "core", "support");
         row("outbox", "outbox.table", "transaction", "core", "observation", "support");
         row("reactive", "core", "kv", "object", "support", "support.converter");
-        row("topology", "core");
+        row("topology", "core", "support");
         row("listener.method", "core", "support", "support.converter");
         row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
         row("listener.jetstream.consumer", "topology", "core", "support");

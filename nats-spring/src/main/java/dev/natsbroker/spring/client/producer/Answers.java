@@ -5,6 +5,7 @@ import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.wire.SipHash;
 import dev.natsbroker.spring.client.wire.Stamp;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.PublishAck;
 import java.time.Duration;
@@ -129,12 +130,13 @@ final class Answers {
 
     private void opened(PendingPublish opening, @Nullable ProducerSession offered, long now, Set<StreamQueue> changed) {
         // A subject that is mapped to another is not among those of its stream.
-        if (offered == null || !Sessions.anyMatches(offered.subjects(), opening.subject())) {
+        if (offered == null || !SubjectMatcher.anyMatches(offered.subjects(), opening.subject())) {
             sessions.declined(opening.subject(), now);
             return;
         }
         List<PendingPublish> waiting = plain.ordered().stream()
-                .filter(each -> !each.message().isOfBatch() && Sessions.anyMatches(offered.subjects(), each.subject()))
+                .filter(each ->
+                        !each.message().isOfBatch() && SubjectMatcher.anyMatches(offered.subjects(), each.subject()))
                 .toList();
         if (waiting.stream().anyMatch(PendingPublish::isInDoubt)) {
             if (opening.isOrdered()) {

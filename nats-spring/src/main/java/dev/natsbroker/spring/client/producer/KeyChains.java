@@ -3,6 +3,7 @@ package dev.natsbroker.spring.client.producer;
 import dev.natsbroker.spring.client.StreamLookup.Answer;
 import dev.natsbroker.spring.client.producer.KeyPolicy.Pause;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +139,7 @@ final class KeyChains {
         ProducerSession session = sessions.forSubject(subject, now);
         return session == null
                 ? compareLookups(chain, pause.subject(), subject, now)
-                : sameIf(Sessions.anyMatches(session.subjects(), pause.subject()));
+                : sameIf(SubjectMatcher.anyMatches(session.subjects(), pause.subject()));
     }
 
     /** If neither the server nor a session tells, they count as the same: a message that fails in vain can be published again. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.support.SubjectMatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +29,7 @@ final class Sessions {
             if (at == filter.length()) {
                 return filter.equals(subject);
             }
-            return subject.startsWith(start) && matches(filter, subject, at);
+            return subject.startsWith(start) && SubjectMatcher.matchesFrom(at, filter, subject);
         }
     }
 
@@ -154,32 +155,6 @@ final class Sessions {
     /** Whether a stream may have acknowledged such a subject. One that lookups cannot find is known in no other way. */
     boolean mayHaveBeenAcknowledged(String subject) {
         return declined.size() == DECLINED_MAX || acknowledgedLike(subject) != null;
-    }
-
-    static boolean anyMatches(List<String> filters, String subject) {
-        return filters.stream().anyMatch(filter -> matches(filter, subject, 0));
-    }
-
-    /** Compares the tokens from {@code start} on. */
-    private static boolean matches(String filter, String subject, int start) {
-        int at = start;
-        for (int from = start; from < filter.length(); ) {
-            int next = afterToken(filter, from);
-            if (at == subject.length()) {
-                return false;
-            }
-            if (isWildcard(filter, from, '>')) {
-                return true;
-            }
-            int end = afterToken(subject, at);
-            if (!isWildcard(filter, from, '*')
-                    && (end - at != next - from || !filter.regionMatches(from, subject, at, end - at))) {
-                return false;
-            }
-            from = next;
-            at = end;
-        }
-        return at == subject.length();
     }
 
     private static String literalStart(String filter) {

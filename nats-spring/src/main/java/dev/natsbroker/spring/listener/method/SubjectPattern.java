@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.method;
 
+import dev.natsbroker.spring.support.SubjectMatcher;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,31 +115,12 @@ public final class SubjectPattern {
 
     /** Whether {@code actual}, a subject without wildcards, matches this pattern. */
     public boolean matches(String actual) {
-        int start = 0;
-        for (String token : wanted) {
-            if (start > actual.length()) {
-                return false;
-            }
-            if (token.equals(">")) {
-                return true;
-            }
-            int dot = actual.indexOf('.', start);
-            int end = dot < 0 ? actual.length() : dot;
-            if (!token.equals("*") && (token.length() != end - start || !actual.startsWith(token, start))) {
-                return false;
-            }
-            start = end + 1;
-        }
-        return start > actual.length();
+        return SubjectMatcher.matches(subject, actual);
     }
 
     /** Whether this pattern matches every subject that {@code other} matches. */
     public boolean covers(SubjectPattern other) {
-        return matches(other.subject) && (isOpenEnded() || !other.isOpenEnded());
-    }
-
-    private boolean isOpenEnded() {
-        return wanted[wanted.length - 1].equals(">");
+        return SubjectMatcher.covers(subject, other.subject);
     }
 
     /**

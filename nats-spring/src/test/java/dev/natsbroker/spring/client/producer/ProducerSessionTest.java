@@ -10,6 +10,7 @@ import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.wire.SipHash;
 import dev.natsbroker.spring.client.wire.Stamp;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -272,8 +273,8 @@ class ProducerSessionTest extends QueueFixture {
         List<String> filters = List.of("one", "orders.*.paid", "*.log.>", "a*.b");
 
         assertThat(List.of("one", "orders.ann.paid", "eu.log.a.b", "a*.b"))
-                .allMatch(subject -> Sessions.anyMatches(filters, subject));
+                .allMatch(subject -> SubjectMatcher.anyMatches(filters, subject));
         assertThat(List.of("one.two", "on", "orders.ann", "orders.ann.paid.late", "eu.log", "ab.b"))
-                .noneMatch(subject -> Sessions.anyMatches(filters, subject));
+                .noneMatch(subject -> SubjectMatcher.anyMatches(filters, subject));
     }
 }

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import dev.natsbroker.spring.topology.Provision;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -57,16 +58,6 @@ public record WildcardInputs(BoundFunctions functions, NatsExtendedBindingProper
 
     /** Whether a destination's wildcards match a strict superset of a subject, which may also contain wildcards. */
     static boolean covers(String destination, String subject) {
-        String[] wide = destination.split("\\.", -1);
-        String[] narrow = subject.split("\\.", -1);
-        for (int i = 0; i < Math.min(wide.length, narrow.length); i++) {
-            if (wide[i].equals(">")) {
-                return !destination.equals(subject);
-            }
-            if (narrow[i].equals(">") || !(wide[i].equals("*") || wide[i].equals(narrow[i]))) {
-                return false;
-            }
-        }
-        return wide.length == narrow.length && !destination.equals(subject);
+        return SubjectMatcher.covers(destination, subject) && !destination.equals(subject);
     }
 }

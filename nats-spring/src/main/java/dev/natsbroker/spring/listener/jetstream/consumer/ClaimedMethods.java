@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.support.SubjectMatcher;
 import dev.natsbroker.spring.topology.ConsumerMetadata;
-import dev.natsbroker.spring.topology.SubjectFilters;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerConfiguration;
@@ -28,7 +28,7 @@ public record ClaimedMethods(Set<String> own) {
     /** Whether another release has a method for this subject that this one lacks. */
     boolean hasOtherFor(String subject, ConsumerConfiguration consumer) {
         return in(consumer).stream()
-                .anyMatch(method -> !own.contains(method) && SubjectFilters.covers(method.split(" ", 2)[0], subject));
+                .anyMatch(method -> !own.contains(method) && SubjectMatcher.covers(method.split(" ", 2)[0], subject));
     }
 
     boolean areIn(ConsumerConfiguration consumer) {
