@@ -52,7 +52,18 @@ final class PackageTable {
                 "core",
                 "support");
         row(
+                "listener.jetstream.deadletter",
+                "listener.jetstream.consumer",
+                "listener.jetstream.source",
+                "listener.jetstream.handling",
+                "listener.jetstream.outbound",
+                "listener",
+                "topology",
+                "core",
+                "support");
+        row(
                 "listener.jetstream",
+                "listener.jetstream.deadletter",
                 "listener.jetstream.consumer",
                 "listener.jetstream.source",
                 "listener.jetstream.lag",

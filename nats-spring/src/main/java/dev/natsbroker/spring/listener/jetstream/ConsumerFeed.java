@@ -7,6 +7,9 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.listener.jetstream.consumer.Recovery;
 import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterSender;
+import dev.natsbroker.spring.listener.jetstream.deadletter.MaxDeliveriesWatch;
+import dev.natsbroker.spring.listener.jetstream.deadletter.ServerDeadLetters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.source.Capacity;
 import dev.natsbroker.spring.listener.jetstream.source.MessageSource;
@@ -74,7 +77,7 @@ final class ConsumerFeed implements Recovery.Target {
     private final Intake intake;
     private final StreamPosition position;
     private final boolean batches;
-    private final @Nullable DeadLetterPublisher deadLetters;
+    private final @Nullable DeadLetterSender deadLetters;
     private final ServerDeadLetters serverDeadLetters;
     private final Recovery recovery;
     private final ConsumerWatch consumerWatch;
@@ -103,7 +106,7 @@ final class ConsumerFeed implements Recovery.Target {
         this.provisioner = JetStreamConsumption.provisioner(connection, consumer, settings, shared.handlers());
         this.deadLetters = settings.deadLetterSubject() == null
                 ? null
-                : new DeadLetterPublisher(
+                : new DeadLetterSender(
                         settings.deadLetterSubject(), settings.jetStreamOptions(), settings.confirmTimeout());
         this.serverDeadLetters = new ServerDeadLetters(provisioner);
         this.recovery = new Recovery(
@@ -160,7 +163,7 @@ final class ConsumerFeed implements Recovery.Target {
             watchMaxDeliveries();
             ConsumerInfo info = consumer.mode() == DeliveryMode.ORDERED ? null : provisioner.consumer();
             if (deadLetters != null) {
-                deadLetters.requireOutside(stream, consumer, settings.id());
+                deadLetters.requireOutside(stream, consumer.consumer(), consumer.filterSubjects(), settings.id());
             }
             position.follow(stream);
             failures.setRetention(stream.getConfiguration().getRetentionPolicy());
@@ -181,9 +184,13 @@ final class ConsumerFeed implements Recovery.Target {
         if (deadLetterWatch == null && deadLetters != null && JetStreamConsumption.isAcknowledged(consumer, settings)) {
             MaxDeliveriesWatch watch = new MaxDeliveriesWatch(
                     connection,
-                    consumer.stream(),
-                    Objects.requireNonNull(consumer.consumer(), "consumer"),
-                    settings,
+                    new MaxDeliveriesWatch.Settings(
+                            consumer.stream(),
+                            Objects.requireNonNull(consumer.consumer(), "consumer"),
+                            settings.jetStreamOptions(),
+                            settings.retryInterval(),
+                            shared.parts().clock(),
+                            DeliveriesExhaustedException::new),
                     deadLetters,
                     serverDeadLetters,
                     shared.parts().counters());

@@ -2,6 +2,10 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetter;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPart;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterSender;
+import dev.natsbroker.spring.listener.jetstream.deadletter.ServerDeadLetters;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
@@ -28,7 +32,7 @@ final class Failures {
     private final String listener;
     private final JetStreamErrorHandler errorHandler;
     private final Duration retryInterval;
-    private final @Nullable DeadLetterPublisher deadLetters;
+    private final @Nullable DeadLetterSender deadLetters;
     private final ServerDeadLetters server;
     private final boolean acknowledged;
     private final Supplier<Connection> connection;
@@ -43,7 +47,7 @@ final class Failures {
 
     Failures(
             ListenerSettings settings,
-            @Nullable DeadLetterPublisher deadLetters,
+            @Nullable DeadLetterSender deadLetters,
             ServerDeadLetters server,
             boolean acknowledged,
             Supplier<Connection> connection,

@@ -9,6 +9,7 @@ import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
+import dev.natsbroker.spring.listener.jetstream.consumer.Replay;
 import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
@@ -314,10 +315,18 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
 
     /** A partition that fails keeps no other from replaying. A replay never moves forward, so the caller can repeat it. */
     private void replay(Connection connection, Instant time) {
+        String durable = consumer.mode() == DeliveryMode.ORDERED ? null : consumer.consumer();
         NatsException failure = null;
         for (String stream : lag.streams()) {
             try {
-                new Replay(connection, settings.jetStreamOptions(), consumer.on(stream), positionIn(stream)).from(time);
+                new Replay(
+                                connection,
+                                settings.jetStreamOptions(),
+                                stream,
+                                durable,
+                                consumer.selection(),
+                                positionIn(stream))
+                        .from(time);
                 failedMessages.clear();
             } catch (NatsException e) {
                 if (failure == null) {

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetter;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import org.junit.jupiter.params.ParameterizedTest;

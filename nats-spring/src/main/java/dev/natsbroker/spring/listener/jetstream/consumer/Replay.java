@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
@@ -11,7 +11,6 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
-import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
@@ -19,31 +18,49 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Moves a listener's consumer back to a time. It never moves forward, which would skip messages. Immutable; calls block. */
-final class Replay {
+public final class Replay {
 
     /** As the sequence of a reset, this is the first unacknowledged message. */
     private static final long ACK_FLOOR = 0;
 
     private final Connection connection;
     private final JetStreamOptions options;
-    private final ConsumerSettings consumer;
+    private final String streamName;
+    private final @Nullable String durable;
+    private final ConsumerConfiguration selection;
     private final StreamPosition position;
 
-    Replay(Connection connection, JetStreamOptions options, ConsumerSettings consumer, StreamPosition position) {
+    /**
+     * Creates a replay.
+     *
+     * @param durable null for an ordered consumer
+     * @param selection says where an ordered consumer begins
+     */
+    public Replay(
+            Connection connection,
+            JetStreamOptions options,
+            String streamName,
+            @Nullable String durable,
+            ConsumerConfiguration selection,
+            StreamPosition position) {
         this.connection = connection;
         this.options = options;
-        this.consumer = consumer;
+        this.streamName = streamName;
+        this.durable = durable;
+        this.selection = selection;
         this.position = position;
     }
 
     /** The listener must not be receiving. */
-    void from(Instant time) {
-        String what = "Replaying the " + consumer.describe() + " from " + time;
+    public void from(Instant time) {
+        String consumer = durable == null ? "ordered consumer" : "consumer '" + durable + "'";
+        String what = "Replaying the " + consumer + " of stream '" + streamName + "' from " + time;
         try {
             JetStreamManagement jetStream = connection.jetStreamManagement(options);
-            if (consumer.mode() == DeliveryMode.ORDERED) {
+            if (durable == null) {
                 rewind(jetStream, time);
             } else {
                 reset(jetStream, time, what);
@@ -77,7 +94,7 @@ final class Replay {
         }
         try {
             return jetStream
-                    .getFirstMessage(consumer.stream(), time.atZone(ZoneOffset.UTC))
+                    .getFirstMessage(streamName, time.atZone(ZoneOffset.UTC))
                     .getSeq();
         } catch (JetStreamApiException e) {
             if (e.getApiErrorCode() == ErrorCodes.NO_MESSAGE) {
@@ -89,7 +106,7 @@ final class Replay {
 
     /** An ordered consumer is created again at its position. */
     private void rewind(JetStreamManagement jetStream, Instant time) throws IOException, JetStreamApiException {
-        StreamInfo stream = jetStream.getStreamInfo(consumer.stream());
+        StreamInfo stream = jetStream.getStreamInfo(streamName);
         position.follow(stream);
         if (position.next() == StreamPosition.NOT_BEGUN) {
             position.beginAfter(startOf(jetStream, stream) - 1);
@@ -99,14 +116,14 @@ final class Replay {
 
     /** Where an ordered consumer that has delivered nothing yet would begin, or earlier. */
     private long startOf(JetStreamManagement jetStream, StreamInfo stream) throws IOException, JetStreamApiException {
-        return switch (Objects.requireNonNullElse(consumer.deliverPolicy(), DeliverPolicy.All)) {
+        return switch (selection.getDeliverPolicy()) {
             case New -> stream.getStreamState().getLastSequence() + 1;
-            case ByStartSequence -> Objects.requireNonNull(consumer.startSequence());
+            case ByStartSequence -> selection.getStartSequence();
             case ByStartTime ->
                 sequenceAt(
                         jetStream,
                         stream,
-                        Objects.requireNonNull(consumer.startTime()).toInstant());
+                        Objects.requireNonNull(selection.getStartTime()).toInstant());
             case All, Last, LastPerSubject -> 1;
         };
     }
@@ -114,9 +131,9 @@ final class Replay {
     /** A reset discards the unacknowledged messages, so it goes back at least to the first of them. */
     private void reset(JetStreamManagement jetStream, Instant time, String what)
             throws IOException, JetStreamApiException {
-        StreamInfo stream = jetStream.getStreamInfo(consumer.stream());
+        StreamInfo stream = jetStream.getStreamInfo(streamName);
         long sequence = sequenceAt(jetStream, stream, time);
-        ConsumerInfo info = jetStream.getConsumerInfo(consumer.stream(), name());
+        ConsumerInfo info = jetStream.getConsumerInfo(streamName, name());
         if (sequence > info.getDelivered().getStreamSequence()) {
             return;
         }
@@ -149,20 +166,20 @@ final class Replay {
     /** Returns the sequence at which the consumer continues. */
     private long reset(JetStreamManagement jetStream, long sequence, String what) throws JetStreamApiException {
         try {
-            ConsumerInfo response = jetStream.resetConsumer(consumer.stream(), name(), sequence);
+            ConsumerInfo response = jetStream.resetConsumer(streamName, name(), sequence);
             return JsonValueUtils.readLong(response.getJv(), "reset_seq", sequence);
         } catch (IOException e) {
             throw new JetStreamException(
                     what + " got no response: " + e.getMessage()
                             + ". It needs a server that can reset consumers, such as nats-server 2.14,"
                             + " and the permission to publish to " + options.getPrefix()
-                            + "CONSUMER.RESET." + consumer.stream() + "." + name(),
+                            + "CONSUMER.RESET." + streamName + "." + name(),
                     0,
                     e);
         }
     }
 
     private String name() {
-        return Objects.requireNonNull(consumer.consumer(), "consumer");
+        return Objects.requireNonNull(durable, "consumer");
     }
 }

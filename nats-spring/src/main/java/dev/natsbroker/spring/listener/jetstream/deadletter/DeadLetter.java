@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.deadletter;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
@@ -18,11 +18,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A message that could not be processed, and the reason. */
 @SuppressWarnings("ArrayRecordComponent") // only carries the payload, never compared
-record DeadLetter(
+public record DeadLetter(
         String domain,
         String stream,
         String consumer,
@@ -38,7 +39,7 @@ record DeadLetter(
     /** Encodes the percent sign too, so that a redrive can restore the subject. */
     private static final String ENCODED_SUBJECT = "Nats-Dead-Letter-Encoded-Subject";
 
-    static DeadLetter of(Message message, Throwable cause) {
+    public static DeadLetter of(Message message, Throwable cause) {
         NatsJetStreamMetaData about = message.metaData();
         return new DeadLetter(
                 "",
@@ -53,7 +54,8 @@ record DeadLetter(
                 cause);
     }
 
-    static DeadLetter of(MessageInfo message, String stream, String consumer, long deliveries) {
+    public static DeadLetter of(
+            MessageInfo message, String stream, String consumer, long deliveries, Function<String, Throwable> cause) {
         byte[] payload = message.getData();
         return new DeadLetter(
                 "",
@@ -65,7 +67,7 @@ record DeadLetter(
                 message.getHeaders(),
                 payload == null ? new byte[0] : payload,
                 deliveries,
-                new DeliveriesExhaustedException("The server gave up on message " + message.getSeq() + " of stream '"
+                cause.apply("The server gave up on message " + message.getSeq() + " of stream '"
                         + stream + "' after " + deliveries + " deliveries to consumer '" + consumer
                         + "' without an acknowledgement"));
     }
@@ -84,7 +86,7 @@ record DeadLetter(
     }
 
     /** The reason of a termination from which the server writes the same cause and message headers. */
-    String termReason() {
+    public String termReason() {
         // The server omits an empty header, which a listener of dead letters may require.
         String message = causeMessage().isEmpty() ? cause.getClass().getName() : causeMessage();
         Map<String, JsonValue> fields =
@@ -107,7 +109,7 @@ record DeadLetter(
      * Returns the original headers plus the dead letter headers, within {@code limit} bytes. To fit, the longest original headers are omitted
      * and listed by name, then the key, and finally the exception message. The headers that identify the message are always included.
      */
-    Headers headersWithin(long limit) {
+    public Headers headersWithin(long limit) {
         Headers all = identity();
         putWithin(limit, all, NatsHeaders.DEAD_LETTER_MESSAGE, List.of(causeMessage()));
         List<String> leftOut = new ArrayList<>();

@@ -1,5 +1,6 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.deadletter;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
@@ -21,7 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Runs on its own dispatcher thread.
  */
-final class MaxDeliveriesWatch {
+public final class MaxDeliveriesWatch {
     private static final Logger log = LoggerFactory.getLogger(MaxDeliveriesWatch.class);
     private static final String SUBJECT = "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.";
 
@@ -42,23 +43,34 @@ final class MaxDeliveriesWatch {
     private final String consumer;
     private final JetStreamOptions options;
     private final Duration retryInterval;
-    private final DeadLetterPublisher deadLetters;
+    private final NatsClock clock;
+    private final Function<String, Throwable> cause;
+    private final DeadLetterSender deadLetters;
     private final ServerDeadLetters server;
     private final Counters counters;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Inbound inbound;
 
-    MaxDeliveriesWatch(
-            Connection connection,
+    /** @param cause makes the exception that a dead letter names, from its text */
+    public record Settings(
             String stream,
             String consumer,
-            ListenerSettings settings,
-            DeadLetterPublisher deadLetters,
+            JetStreamOptions jetStreamOptions,
+            Duration retryInterval,
+            NatsClock clock,
+            Function<String, Throwable> cause) {}
+
+    public MaxDeliveriesWatch(
+            Connection connection,
+            Settings settings,
+            DeadLetterSender deadLetters,
             ServerDeadLetters server,
             Counters counters) {
         this.connection = connection;
-        this.stream = stream;
-        this.consumer = consumer;
+        this.stream = settings.stream();
+        this.consumer = settings.consumer();
+        this.clock = settings.clock();
+        this.cause = settings.cause();
         this.options = settings.jetStreamOptions();
         this.retryInterval = settings.retryInterval();
         this.deadLetters = deadLetters;
@@ -67,13 +79,13 @@ final class MaxDeliveriesWatch {
         this.inbound = new Inbound(connection, this::onAdvisory);
     }
 
-    void open() {
+    public void open() {
         // Listeners for consumers of the same names in two domains must not take each other's advisories.
         String scope = options.isDefaultPrefix() ? "" : options.getPrefix();
         inbound.subscribe(SUBJECT + stream + "." + consumer, "dead-letters." + scope + stream + "." + consumer);
     }
 
-    void close() {
+    public void close() {
         closed.countDown();
         inbound.close();
     }
@@ -91,7 +103,7 @@ final class MaxDeliveriesWatch {
         ZonedDateTime sent = JsonValueUtils.readDate(fields, "timestamp");
         String domain = JsonValueUtils.readString(fields, "domain", "");
         while (!isDone(domain, sequence, deliveries, sent)
-                && !closed.await(retryInterval.toMillis(), TimeUnit.MILLISECONDS)) {
+                && !clock.awaitUntil(clock.deadlineAfter(retryInterval), closed::await)) {
             log.debug("Retrying the dead letter for message {} of stream '{}'", sequence, stream);
         }
     }
@@ -104,7 +116,7 @@ final class MaxDeliveriesWatch {
         try {
             JetStreamManagement jsm = connection.jetStreamManagement(options);
             StreamInfo current = jsm.getStreamInfo(stream);
-            if (!domain.equals(DeadLetterPublisher.domainOf(current))) {
+            if (!domain.equals(DeadLetterSender.domainOf(current))) {
                 // Advisories cross leaf node connections, and this one is about a consumer of the same names there.
                 return true;
             }
@@ -123,7 +135,7 @@ final class MaxDeliveriesWatch {
                 log.info("Stream '{}' was replaced; its former message {} cannot be dead-lettered", stream, sequence);
                 return true;
             }
-            DeadLetter letter = DeadLetter.of(message, stream, consumer, deliveries);
+            DeadLetter letter = DeadLetter.of(message, stream, consumer, deliveries, cause);
             deadLetters.publish(connection, letter);
             counters.deadLettered.increment();
             log.error(

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.deadletter;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import io.nats.client.impl.Headers;
@@ -12,7 +12,7 @@ import java.util.List;
  * @param id the message id by which the dead letter stream deduplicates this part
  */
 @SuppressWarnings("ArrayRecordComponent") // only carries the payload, never compared
-record DeadLetterPart(Headers headers, byte[] payload, String id) {
+public record DeadLetterPart(Headers headers, byte[] payload, String id) {
     /** Space reserved for the id and part number headers. */
     private static final int ROOM = 100;
 
@@ -23,7 +23,7 @@ record DeadLetterPart(Headers headers, byte[] payload, String id) {
     private static final int HEADERS_MAX = 65_535;
 
     /** Splits the dead letter into messages of at most {@code limit} bytes; returns one oversized message if not even the headers fit. */
-    static List<DeadLetterPart> of(DeadLetter letter, long limit) {
+    public static List<DeadLetterPart> of(DeadLetter letter, long limit) {
         byte[] payload = letter.payload();
         String id = letter.messageId();
         long room = (long) ROOM + id.length();
@@ -40,7 +40,7 @@ record DeadLetterPart(Headers headers, byte[] payload, String id) {
     }
 
     /** Whether the server can store the dead letter as one message of at most {@code limit} bytes. */
-    static boolean fitsWhole(DeadLetter letter, long limit) {
+    public static boolean fitsWhole(DeadLetter letter, long limit) {
         long headers = letter.headersWithin(Long.MAX_VALUE).serializedLength() + SERVER_ROOM;
         return headers <= HEADERS_MAX && headers + letter.payload().length <= limit;
     }

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.deadletter;
 
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.topology.BrokerMetadata;
@@ -6,16 +6,16 @@ import io.nats.client.api.ConsumerInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Knows whether the server dead-letters the messages of a consumer that are terminated or reach max deliver. Thread-safe. */
-final class ServerDeadLetters {
+public final class ServerDeadLetters {
     private final ConsumerProvisioner consumer;
     private volatile boolean inForce;
 
-    ServerDeadLetters(ConsumerProvisioner consumer) {
+    public ServerDeadLetters(ConsumerProvisioner consumer) {
         this.consumer = consumer;
     }
 
     /** Records what the consumer's info says, and returns it. */
-    boolean note(@Nullable ConsumerInfo info) {
+    public boolean note(@Nullable ConsumerInfo info) {
         boolean found = info != null
                 && BrokerMetadata.DEAD_LETTER.inForce(
                                 info.getConsumerConfiguration().getMetadata())
@@ -25,12 +25,12 @@ final class ServerDeadLetters {
     }
 
     /** The server's last response. */
-    boolean wereInForce() {
+    public boolean wereInForce() {
         return inForce;
     }
 
     /** Asks the server, and blocks. After an update of the consumer or its stream, an old response would lose or duplicate a dead letter. */
-    boolean areInForce() {
+    public boolean areInForce() {
         return note(consumer.find());
     }
 }
