@@ -51,6 +51,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     private final List<Channel> channels = new CopyOnWriteArrayList<>();
     private final Map<Long, Channel> channelsById = new ConcurrentHashMap<>();
     private final @Nullable ManualClock clock;
+    private final ManualScheduler clientTime = new ManualScheduler();
     private ReservedPort port;
     private Path store;
     private NatsBroker broker;
@@ -178,14 +179,19 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         return connectionFactory("default");
     }
 
-    /** The same with a clock that the test moves. */
+    /** Moves the time of all that use a {@link #connectionFactory()}. */
+    public ManualScheduler clientTime() {
+        return clientTime;
+    }
+
+    /** A factory with a clock that the test moves. */
     public NatsConnectionFactory connectionFactory(NatsScheduler scheduler) {
         return factoryOf("default", connect("default"), NatsClock.of(scheduler));
     }
 
     /** The same with a name. */
     public NatsConnectionFactory connectionFactory(String name) {
-        return factoryOf(name, connect(name), NatsClock.system());
+        return factoryOf(name, connect(name), NatsClock.of(clientTime));
     }
 
     /** The reply to a request that is repeated until a listener, which may still be subscribing, has answered it. */

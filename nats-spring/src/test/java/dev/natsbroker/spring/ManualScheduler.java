@@ -3,6 +3,7 @@ package dev.natsbroker.spring;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,6 +27,16 @@ public final class ManualScheduler implements NatsScheduler {
     @Override
     public void schedule(Runnable task, Duration delay) {
         timers.add(new Timer(now.get() + delay.toNanos(), task));
+    }
+
+    /** Runs a call that waits on this clock, such as a stop, and moves the time in steps until it has returned. */
+    public void advanceThrough(Duration step, Runnable call) {
+        CompletableFuture<Void> done = CompletableFuture.runAsync(call, this);
+        Wait.await().until(() -> {
+            advance(step);
+            return done.isDone();
+        });
+        done.join();
     }
 
     /** Moves the time, and runs what is then due on this thread. */

@@ -31,12 +31,14 @@ import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -395,7 +397,7 @@ class ListenerFailureTest {
         final CountDownLatch interrupted = new CountDownLatch(2);
         final CompletableFuture<String> never = new CompletableFuture<>();
 
-        @Subscribe(value = "slow.sleep", timeout = "50ms")
+        @Subscribe(value = "slow.sleep", timeout = "1h")
         String sleep(String payload) throws InterruptedException {
             if (payload.equals("fast")) {
                 return "fast";
@@ -408,7 +410,7 @@ class ListenerFailureTest {
             return "never";
         }
 
-        @Subscribe(value = "slow.stubborn", timeout = "PT0.05S", concurrency = "2")
+        @Subscribe(value = "slow.stubborn", timeout = "PT1H", concurrency = "2")
         String stubborn() {
             boolean woken = false;
             while (!woken) {
@@ -419,7 +421,7 @@ class ListenerFailureTest {
             return "too late";
         }
 
-        @Subscribe(value = "slow.async", timeout = "50ms")
+        @Subscribe(value = "slow.async", timeout = "1h")
         CompletableFuture<String> async(String payload) {
             return payload.equals("fast") ? CompletableFuture.completedFuture("fast") : never;
         }
@@ -432,21 +434,26 @@ class ListenerFailureTest {
         Slow listener = start(Slow.class);
 
         // then
-        assertThat(error("slow.sleep", "")).startsWith("504 Listener '").contains("within 50 ms");
-        assertThat(error("slow.stubborn", "")).startsWith("504 Listener '");
-        assertThat(error("slow.async", "")).startsWith("504 Listener '");
+        assertThat(errorAfterAnHour("slow.sleep")).startsWith("504 Listener '").contains("within 3600000 ms");
+        assertThat(errorAfterAnHour("slow.stubborn")).startsWith("504 Listener '");
+        assertThat(errorAfterAnHour("slow.async")).startsWith("504 Listener '");
         assertThat(listener.never).isCancelled();
         assertThat(listener.interrupted.await(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
-        // and: the listener goes on, though a busy machine may be too slow even for a fast call
+        // and: the listener goes on
         for (String subject : List.of("slow.sleep", "slow.async")) {
-            await().untilAsserted(() ->
-                    assertThat(request(subject, "fast").getData()).asString().isEqualTo("fast"));
+            assertThat(request(subject, "fast").getData()).asString().isEqualTo("fast");
         }
         assertThat(logged.list)
                 .anySatisfy(
                         event -> assertThat(event.getThrowableProxy().getCause().getClassName())
                                 .isEqualTo(ListenerTimeoutException.class.getName()));
+    }
+
+    private String errorAfterAnHour(String subject) throws Exception {
+        FutureTask<String> answer = new FutureTask<>(() -> error(subject, ""));
+        nats.clientTime().advanceThrough(Duration.ofHours(1), answer);
+        return answer.get();
     }
 
     static class Limited {

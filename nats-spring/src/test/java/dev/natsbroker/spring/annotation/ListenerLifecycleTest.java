@@ -388,7 +388,7 @@ class ListenerLifecycleTest {
             application.register(Working.class);
             application.registerBean(NatsListenerContainerFactory.class, () -> {
                 NatsListenerContainerFactory factory = factory(nats.connectionFactory());
-                factory.setShutdownTimeout(Duration.ofMillis(100));
+                factory.setShutdownTimeout(Duration.ofHours(1));
                 setting.accept(factory);
                 return factory;
             });
@@ -398,7 +398,7 @@ class ListenerLifecycleTest {
         await().until(() -> listener.begun.getCount() == 0);
 
         // when
-        context.close();
+        nats.clientTime().advanceThrough(Duration.ofHours(1), context::close);
 
         // then
         await().untilTrue(listener.interrupted);
@@ -414,7 +414,7 @@ class ListenerLifecycleTest {
             application.registerBean(Stubborn.class, () -> listener);
             application.registerBean(NatsListenerContainerFactory.class, () -> {
                 NatsListenerContainerFactory factory = factory(nats.connectionFactory());
-                factory.setShutdownTimeout(Duration.ofMillis(50));
+                factory.setShutdownTimeout(Duration.ofHours(1));
                 factory.setConcurrency(concurrency);
                 return factory;
             });
@@ -427,7 +427,7 @@ class ListenerLifecycleTest {
         await().until(() -> listener.begun.availablePermits() == concurrency);
 
         // when
-        own.close();
+        nats.clientTime().advanceThrough(Duration.ofHours(1), own::close);
 
         // then: with threads of its own, one message had left the client library and waited for a thread
         int waiting = concurrency == 1 ? 3 : 2;

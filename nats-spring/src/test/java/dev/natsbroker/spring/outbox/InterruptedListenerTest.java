@@ -3,12 +3,8 @@ package dev.natsbroker.spring.outbox;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.spring.FixedConnectionFactory;
-import dev.natsbroker.spring.ManualScheduler;
-import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.ListenerContext;
-import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
@@ -19,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +28,6 @@ import org.springframework.transaction.annotation.Transactional;
 @Tag("full")
 @SuppressWarnings("try")
 class InterruptedListenerTest extends ListenerFixture {
-    private final ManualScheduler time = new ManualScheduler();
 
     /** Its first call waits for a service that never answers. */
     abstract static class Slow extends Writer {
@@ -195,25 +189,13 @@ class InterruptedListenerTest extends ListenerFixture {
 
     private ListenerContext startWaiting(Class<?> listener, String... payloads) throws Exception {
         publish(payloads);
-        ListenerContext context = start(beans -> {
-            beans.removeBeanDefinition("connectionFactory");
-            beans.registerBean(
-                    "connectionFactory",
-                    NatsConnectionFactory.class,
-                    () -> new FixedConnectionFactory(nats.connect(), NatsClock.of(time)));
-            beans.register(Transactions.class, listener);
-        });
+        ListenerContext context = start(listener);
         await().until(() -> context.bean(Slow.class).waiting() != null);
         return context;
     }
 
     private void restart(ListenerContext context) {
-        AtomicBoolean hasStopped = new AtomicBoolean();
-        context.container().stop(() -> hasStopped.set(true));
-        await().until(() -> {
-            time.advance(Duration.ofHours(1));
-            return hasStopped.get();
-        });
+        nats.clientTime().advanceThrough(Duration.ofHours(1), context.container()::stop);
         context.container().start();
     }
 
@@ -320,7 +302,7 @@ class InterruptedListenerTest extends ListenerFixture {
     @Test
     void shouldRollBackAndRetryAfterTheTimeout() throws Exception {
         try (ListenerContext context = startWaiting(Retried.class, "tea")) {
-            time.advance(Duration.ofHours(1));
+            nats.clientTime().advance(Duration.ofHours(1));
             awaitSettled();
         }
 

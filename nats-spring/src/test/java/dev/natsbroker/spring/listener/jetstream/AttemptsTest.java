@@ -173,9 +173,7 @@ class AttemptsTest {
         Semaphore permits = new Semaphore(0);
         AtomicBoolean busy = new AtomicBoolean(true);
         JetStreamListenerContainer container = fixture.start(
-                fixture.consumerSettings(),
-                deadLetterAfter(2).shutdownTimeout(Duration.ofMillis(20)),
-                (message, ack) -> {
+                fixture.consumerSettings(), deadLetterAfter(2).shutdownTimeout(Duration.ofHours(1)), (message, ack) -> {
                     if (!busy.get()) {
                         fail(message, ack);
                     }
@@ -187,7 +185,7 @@ class AttemptsTest {
         for (int i = 0; i < 3; i++) {
             await().until(() -> container.getJetStreamState().inFlight() == 2);
             if (restart) {
-                container.stop();
+                nats.clientTime().advanceThrough(Duration.ofHours(1), container::stop);
                 container.start();
             } else {
                 container.pause();

@@ -311,9 +311,7 @@ class JetStreamLifecycleTest {
         AtomicBoolean interrupted = new AtomicBoolean();
         CountDownLatch running = new CountDownLatch(1);
         JetStreamListenerContainer container = fixture.start(
-                fixture.consumerSettings(),
-                fixture.settings().shutdownTimeout(Duration.ofMillis(50)),
-                (message, ack) -> {
+                fixture.consumerSettings(), fixture.settings().shutdownTimeout(Duration.ofHours(1)), (message, ack) -> {
                     running.countDown();
                     try {
                         new CountDownLatch(1).await();
@@ -325,7 +323,7 @@ class JetStreamLifecycleTest {
         awaitLatch(running);
 
         // when
-        container.stop();
+        nats.clientTime().advanceThrough(Duration.ofHours(1), container::stop);
 
         // then
         assertThat(interrupted).isTrue();
@@ -341,7 +339,7 @@ class JetStreamLifecycleTest {
         JetStreamListenerContainer container = fixture.start(
                 fixture.consumerSettings(),
                 fixture.settings()
-                        .shutdownTimeout(Duration.ofMillis(50))
+                        .shutdownTimeout(Duration.ofHours(1))
                         .errorHandler((message, failure, deliveries) -> new ErrorAction.DeadLetter()),
                 (message, ack) -> {
                     running.countDown();
@@ -354,7 +352,7 @@ class JetStreamLifecycleTest {
         awaitLatch(running);
 
         // when
-        container.stop();
+        nats.clientTime().advanceThrough(Duration.ofHours(1), container::stop);
 
         // then
         assertThat(container.getJetStreamState().terminated()).isZero();
@@ -368,14 +366,12 @@ class JetStreamLifecycleTest {
         CountDownLatch running = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         JetStreamListenerContainer container = fixture.start(
-                fixture.consumerSettings(),
-                fixture.settings().shutdownTimeout(Duration.ofMillis(50)),
-                (message, ack) -> {
+                fixture.consumerSettings(), fixture.settings().shutdownTimeout(Duration.ofHours(1)), (message, ack) -> {
                     running.countDown();
                     awaitUninterruptibly(release);
                 });
         awaitLatch(running);
-        container.stop();
+        nats.clientTime().advanceThrough(Duration.ofHours(1), container::stop);
 
         // when
         release.countDown();

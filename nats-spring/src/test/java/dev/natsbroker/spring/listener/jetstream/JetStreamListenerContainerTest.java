@@ -252,12 +252,12 @@ class JetStreamListenerContainerTest {
         fixture.createStream().publishNumbers(5);
         JetStreamListenerContainer container = fixture.start(
                 fixture.consumerSettings().mode(mode),
-                fixture.settings().ackMode(AckMode.NONE).shutdownTimeout(Duration.ofMillis(20)),
+                fixture.settings().ackMode(AckMode.NONE).shutdownTimeout(Duration.ofHours(1)),
                 (message, ack) -> new CountDownLatch(1).await());
         await().until(() -> container.getJetStreamState().inFlight() == 5);
 
         // when
-        container.stop();
+        nats.clientTime().advanceThrough(Duration.ofHours(1), container::stop);
 
         // then
         String stream = "of stream '" + fixture.stream() + "' on '" + fixture.subject("n") + "'";

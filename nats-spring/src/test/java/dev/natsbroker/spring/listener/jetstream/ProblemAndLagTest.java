@@ -82,8 +82,8 @@ class ProblemAndLagTest {
         fixture.createStream().publishNumbers(1);
         JetStreamListenerContainer listener = start(fixture.consumerSettings().ackWait(Duration.ofMillis(600)));
 
-        listener.setHangThreshold(Duration.ofMillis(1));
-        awaitProblem(listener, "has not returned");
+        listener.setHangThreshold(Duration.ofHours(1));
+        nats.clientTime().advanceThrough(Duration.ofMinutes(10), () -> awaitProblem(listener, "has not returned"));
 
         release.countDown();
         await().until(() -> listener.getProblem() == null);
