@@ -4,11 +4,13 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.ReservedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.springframework.util.FileSystemUtils;
 
 /** Our broker in this JVM, with JetStream in a temporary folder. */
@@ -24,6 +26,8 @@ final class EmbeddedServer extends TestServer {
         return NatsBroker.start(BrokerOptions.builder()
                 .host("127.0.0.1")
                 .port(port.number())
+                .identity(identity ->
+                        identity.featureFlags(Map.of(BrokerFixture.ACK_V2, Boolean.getBoolean(BrokerFixture.ACK_V2))))
                 .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
                 .build());
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.starter;
 import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 
+import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.ReservedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,6 +43,11 @@ final class ReferenceServer extends TestServer {
                 "-sd",
                 folder.resolve("js").toString());
         command.command().addAll(arguments);
+        if (Boolean.getBoolean(BrokerFixture.ACK_V2) && arguments.isEmpty()) {
+            Path flags = Files.writeString(
+                    folder.resolve("nats.conf"), "feature_flags { " + BrokerFixture.ACK_V2 + ": true }");
+            command.command().addAll(List.of("-c", flags.toString()));
+        }
         Process started = command.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

@@ -47,6 +47,9 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     public static final ConnectionSettings SETTINGS =
             new ConnectionSettings(StartupMode.BACKGROUND, LIMIT, Duration.ofMillis(20), LIMIT);
 
+    /** A feature flag of the server, which a test class gets by having it as a tag, and all get by a system property of this name. */
+    public static final String ACK_V2 = "js_ack_fc_v2";
+
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<Channel> channels = new CopyOnWriteArrayList<>();
     private final Map<Long, Channel> channelsById = new ConcurrentHashMap<>();
@@ -54,6 +57,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     private final ManualScheduler clientTime = new ManualScheduler();
     private ReservedPort port;
     private Path store;
+    private boolean hasAckV2;
     private NatsBroker broker;
     private @Nullable Connection client;
 
@@ -73,6 +77,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
+        hasAckV2 = context.getTags().contains(ACK_V2) || Boolean.getBoolean(ACK_V2);
         store = Files.createTempDirectory("nats-spring");
         port = new ReservedPort();
         start();
@@ -252,6 +257,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
                 .options(BrokerOptions.builder()
                         .host("127.0.0.1")
                         .port(port.number())
+                        .identity(identity -> identity.featureFlags(Map.of(ACK_V2, hasAckV2)))
                         // Clients answer in real time: jumps of the clock must not make them look dead.
                         .timing(timing -> timing.pingInterval(Duration.ofDays(365)))
                         .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
