@@ -1,64 +1,93 @@
 package dev.natsbroker.spring.client;
 
 import io.nats.client.Nats;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Knows the versions of jnats for which the assumptions of this package were tested. Thread-safe. */
+/**
+ * Knows which of the features that reach below the public API of jnats work with the one on the class path. Each is checked once, at its first
+ * use, in memory. Thread-safe.
+ */
 public final class ClientLibrary {
-    /** A list, not a range: jnats changes its internals in patch releases too. */
-    static final List<String> KNOWN = List.of("2.26.0", "2.26.1", "2.26.2", "2.26.3", "2.26.4");
-
     private static final Logger log = LoggerFactory.getLogger(ClientLibrary.class);
 
-    /** What jnats calls itself when it cannot read its version. */
-    private static final String UNREADABLE = "development";
+    private static volatile ClientLibrary current = new ClientLibrary(Set.of());
 
-    private static volatile ClientLibrary current = new ClientLibrary(String.valueOf(Nats.CLIENT_VERSION));
+    private final Set<Feature> assumedBroken;
+    private final Map<Feature, Boolean> results = new ConcurrentHashMap<>();
 
-    private final String version;
-    private final boolean known;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    /** What the starter does without if its check fails. */
+    public enum Feature {
+        SOCKET_FILTERS(
+                "a message with headers that jnats cannot read is not repaired, and asynchronous publishing is slower"),
+        READER_WATCH("a connection whose reader has failed receives nothing until it reconnects"),
+        PACKED_PUBLISHES("asynchronous publishing is slower"),
+        CLONED_ACKS("reading the acknowledgements of publishes is slower"),
+        PACKED_DELIVERIES("consuming is slower");
 
-    /** Restores the real version. */
+        private final String consequence;
+
+        Feature(String consequence) {
+            this.consequence = consequence;
+        }
+    }
+
+    /** Tries what a feature assumes, and throws if that does not hold. */
+    public interface Check {
+        void run() throws Exception;
+    }
+
+    /** Restores the real results. */
     public interface Assumption extends AutoCloseable {
         @Override
         void close();
     }
 
-    private ClientLibrary(String version) {
-        this.version = version;
-        this.known = KNOWN.contains(version);
+    private ClientLibrary(Set<Feature> assumedBroken) {
+        this.assumedBroken = assumedBroken;
     }
 
-    /** Whether more than jnats' public API may be used. Warns the first time that it may not. */
-    public static boolean isKnown() {
+    /** Whether the feature may be used. Runs its check the first time, and warns if that fails in any way. */
+    public static boolean supports(Feature feature, Check check) {
         ClientLibrary library = current;
-        if (!library.known && !library.warned.get() && library.warned.compareAndSet(false, true)) {
-            library.warn();
+        Boolean known = library.results.get(feature);
+        return known != null ? known : library.results.computeIfAbsent(feature, any -> library.passes(feature, check));
+    }
+
+    /** For a {@link Check}. */
+    public static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalStateException(otherwise);
         }
-        return library.known;
     }
 
-    private void warn() {
-        boolean isUnreadable = version.equals(UNREADABLE);
+    private boolean passes(Feature feature, Check check) {
+        try {
+            require(!assumedBroken.contains(feature), "a test assumes so");
+            check.run();
+            return true;
+        } catch (Exception | LinkageError e) {
+            warn(feature, e.toString());
+            return false;
+        }
+    }
+
+    static void warn(Feature feature, String reason) {
         log.warn(
-                "{}, so the starter uses only its public API: publishing and consuming are slower, and a message with headers that"
-                        + " jnats cannot read is not repaired, and stops the connection from receiving. Use jnats {} to {}{}",
-                isUnreadable ? "The version of jnats cannot be read" : "jnats " + version + " is not a tested version",
-                KNOWN.get(0),
-                KNOWN.get(KNOWN.size() - 1),
-                isUnreadable
-                        ? ", and keep its resource io/nats/jnats/version.properties in a shaded jar or native image"
-                        : "");
+                "jnats {} does not work as the starter expects, so {}. Use the version that the starter brings. The check {} has failed: {}",
+                Nats.CLIENT_VERSION,
+                feature.consequence,
+                feature,
+                reason);
     }
 
-    /** For tests: takes jnats for that version, in the whole JVM. Connect afterwards. */
-    public static Assumption assume(String version) {
+    /** For tests: fails the checks of these features and repeats the others, in the whole JVM. Connect afterwards. */
+    public static Assumption assumeBroken(Feature... features) {
         ClientLibrary before = current;
-        current = new ClientLibrary(version);
+        current = new ClientLibrary(Set.of(features));
         return () -> current = before;
     }
 }

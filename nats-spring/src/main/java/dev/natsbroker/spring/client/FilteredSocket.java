@@ -29,6 +29,10 @@ public class FilteredSocket extends SocketDataPort {
         outbound = new OutboundFilter(super::write);
     }
 
+    boolean hasFilters() {
+        return filter != null;
+    }
+
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         return Objects.requireNonNull(filter).read(into, offset, length);
@@ -52,6 +56,10 @@ public class FilteredSocket extends SocketDataPort {
             super.afterConstruct(options);
             filter = InboundFilter.of(super::read, options);
             outbound = new OutboundFilter(super::write);
+        }
+
+        boolean hasFilters() {
+            return filter != null;
         }
 
         @Override

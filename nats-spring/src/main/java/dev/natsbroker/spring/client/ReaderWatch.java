@@ -41,14 +41,38 @@ public final class ReaderWatch extends AbstractExecutorService {
         this.threads = threads;
     }
 
-    /** Connects with a watched reader. Until that returns, the end of a reader fails the attempt. */
+    /** Connects with a watched reader, if jnats allows that. Until that returns, the end of a reader fails the attempt. */
     public static Connection connect(String name, Options options) throws IOException, InterruptedException {
+        if (!ClientLibrary.supports(ClientLibrary.Feature.READER_WATCH, ReaderWatch::check)) {
+            return Nats.connect(options);
+        }
         ReaderWatch readers =
                 new ReaderWatch(name, ClientOptions.copyOf(options).build());
         Connection established = Nats.connect(
                 ClientOptions.copyOf(options).readerExecutor(readers).build());
-        readers.connection = established;
+        readers.watch(established);
         return established;
+    }
+
+    private static void check() {
+        Options defaults = Options.builder().build();
+        ReaderWatch readers = new ReaderWatch("check", defaults);
+        Options watched = Options.builder().readerExecutor(readers).build();
+        ClientLibrary.require(
+                readers.equals(watched.getReaderExecutor())
+                        && !watched.readerExecutorIsInternal()
+                        && defaults.executorIsInternal(),
+                "its options do not tell whose their executors are");
+    }
+
+    /** Only a connection shows where its reader runs. */
+    private void watch(Connection established) {
+        if (readers.get() > 0) {
+            connection = established;
+        } else {
+            ClientLibrary.warn(
+                    ClientLibrary.Feature.READER_WATCH, "it has connected without a task of its reader executor");
+        }
     }
 
     @Override

@@ -1,13 +1,13 @@
 /**
- * The work of a client that jnats does not do, or not fast enough. No other package extends jnats, parses for it, or relies on what it does not
- * promise; {@code ClientBorderTest} holds that line. With a version that {@link dev.natsbroker.spring.client.ClientLibrary} does not know, none of
- * the following is relied on.
+ * The work of a client that jnats does not do, or not fast enough. No package but this and those below it extends jnats, parses for it, or relies on what it does not
+ * promise; {@code ClientBorderTest} holds that line. At run time {@link dev.natsbroker.spring.client.ClientLibrary} checks what can be tried without
+ * a server, and turns off a feature whose check fails. What the reader rejects, when it ends, and the order of writes are known only from tests.
  *
  * <table>
  *   <caption>What this package assumes of jnats</caption>
  *   <tr><th>assumption<th>test that would notice a change<th>feature of jnats that would retire it
- *   <tr><td>{@code Nats.CLIENT_VERSION} is the version of its code.
- *       <td>{@code ClientLibraryTest.shouldKnowTheVersionThatItIsBuiltWith}<td>none
+ *   <tr><td>It passes those checks.
+ *       <td>{@code UnknownClientLibraryTest}<td>none
  *   <tr><td>Its socket data ports can be extended, are configured by {@code afterConstruct}, and all input passes {@code read}.
  *       <td>{@code ReaderTest.shouldFilterWithoutAWriteTimeoutToo}, {@code ReaderTest.shouldKeepTheWriteTimeout}
  *       <td>a reader that skips what it cannot parse
@@ -26,7 +26,7 @@
  *       <td>{@code PacksTest.shouldTakeAnswersThroughAPackedMessageItself}<td>the same
  *   <tr><td>A pull request is a JSON object, to which a field can be appended.
  *       <td>{@code PacksTest.shouldAcknowledgeABatchWithOneMessage}<td>options for further fields of a pull request
- *   <tr><td>Its writer hands whole operations to the data port, in the order in which they were published, and each connect has a new port.
+ *   <tr><td>Its writer hands operations to the data port in the order in which they were published, and each connect has a new port.
  *       <td>{@code PackingSenderTest.shouldSendAndCountMessagesOfAllSizesInOrder}, {@code ProducerTest.shouldStoreAllInOrderThroughCutConnections}
  *       <td>publishing in bulk, and an option to discard the outgoing queue at a reconnect
  *   <tr><td>Its statistics can be counted up, and its headers are serialized with an empty line at the end.

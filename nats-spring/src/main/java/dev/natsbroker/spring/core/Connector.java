@@ -1,11 +1,10 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.ReaderWatch;
+import dev.natsbroker.spring.client.SocketCheck;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -137,12 +136,11 @@ final class Connector {
     private Connection connect(Options current) {
         ConnectionErrors errors = new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer);
         Options.Builder own = ClientOptions.copyOf(current).errorListener(errors);
+        if (SocketCheck.passes()) {
+            own.dataPortType(FilteringDataPort.typeFor(current));
+        }
         try {
-            Connection connection = ClientLibrary.isKnown()
-                    ? ReaderWatch.connect(
-                            name,
-                            own.dataPortType(FilteringDataPort.typeFor(current)).build())
-                    : Nats.connect(own.build());
+            Connection connection = ReaderWatch.connect(name, own.build());
             errors.connectionEstablished();
             return connection;
         } catch (AuthenticationException e) {

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.client.producer.PublishCounts;
@@ -127,7 +128,7 @@ public final class DefaultNatsConnectionFactory
     }
 
     private void adopt(Connection made) {
-        boolean isFiltered = FilteringDataPort.isUsedBy(made.getOptions());
+        boolean isFiltered = SocketCheck.passes() && FilteringDataPort.isUsedBy(made.getOptions());
         producer = Producers.start(
                 made, new Producer.Settings(jetStreamOptions, scheduler, publishCounts, isFiltered, partitionRoutes));
         preparations.begin();

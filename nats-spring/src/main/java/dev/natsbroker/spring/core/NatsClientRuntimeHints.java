@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.client.SocketCheck;
+import dev.natsbroker.spring.client.pull.PackCheck;
 import io.nats.client.Connection;
 import io.nats.client.Options;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ final class NatsClientRuntimeHints implements RuntimeHintsRegistrar {
         hints.reflection().registerType(FilteringDataPort.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
         hints.reflection()
                 .registerType(FilteringDataPort.WithWriteTimeout.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
+        SocketCheck.registerHints(hints);
+        PackCheck.registerHints(hints);
         hints.resources().registerPattern("io/nats/jnats/version.properties");
     }
 }

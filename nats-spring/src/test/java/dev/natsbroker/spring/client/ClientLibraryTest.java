@@ -1,52 +1,42 @@
 package dev.natsbroker.spring.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.LogCapture;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import io.nats.client.impl.DataPort;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientLibraryTest {
     @RegisterExtension
     final LogCapture log = new LogCapture();
 
-    @Test
-    void shouldKnowTheVersionThatItIsBuiltWith() {
-        assertThat(ClientLibrary.isKnown())
-                .as("run the tests of the Spring modules with this jnats, and add it to ClientLibrary.KNOWN")
-                .isTrue();
-        assertThat(log.lines()).isEmpty();
+    interface PortWithAnotherWrite extends DataPort {
+        void send(ByteBuffer bytes);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "2.25.3, jnats 2.25.3 is not a tested version",
-        "2.26.30, jnats 2.26.30 is not a tested version",
-        "2.26.3-SNAPSHOT, is not a tested version",
-        "development, keep its resource io/nats/jnats/version.properties"
-    })
-    @SuppressWarnings("try") // the assumption is only closed
-    void shouldWarnOnceOfAnyOtherVersion(String version, String warning) {
-        try (ClientLibrary.Assumption assumed = ClientLibrary.assume(version)) {
-            assertThat(ClientLibrary.isKnown()).isFalse();
-            assertThat(ClientLibrary.isKnown()).isFalse();
+    @Test
+    void shouldDoWithoutAFeatureWhoseCheckDoesNotLinkAndWarnOnce() {
+        ClientLibrary.Assumption unchecked = ClientLibrary.assumeBroken();
+        try (unchecked) {
+            assertThat(ClientLibrary.supports(ClientLibrary.Feature.CLONED_ACKS, () -> {
+                        throw new NoSuchFieldError("gone");
+                    }))
+                    .isFalse();
+            assertThat(ClientLibrary.supports(ClientLibrary.Feature.CLONED_ACKS, () -> {}))
+                    .isFalse();
+            assertThat(SocketCheck.passes()).isTrue();
         }
 
-        assertThat(log.lines()).singleElement().asString().contains(warning, "only its public API");
+        assertThat(log.lines()).singleElement().asString().contains("CLONED_ACKS", "gone", "is slower");
     }
 
     @Test
-    void shouldNameTheVersionsInTheManual() throws IOException {
-        List<String> known = ClientLibrary.KNOWN;
-
-        assertThat(Files.readString(Path.of("../docs/templates.md")))
-                .contains("| " + known.get(0) + " to " + known.get(known.size() - 1) + " |");
+    void shouldNoticeAWayAroundTheFilters() {
+        assertThatThrownBy(() -> SocketCheck.requireAllBytesFiltered(PortWithAnotherWrite.class))
+                .hasMessageContaining("send(");
     }
 
     @Test

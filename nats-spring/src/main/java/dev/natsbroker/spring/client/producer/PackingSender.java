@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.wire.OutboundFilter;
 import dev.natsbroker.spring.client.wire.OwnedInbox;
@@ -9,6 +10,7 @@ import io.nats.client.Connection;
 import io.nats.client.NUID;
 import io.nats.client.StatisticsCollector;
 import io.nats.client.impl.Headers;
+import io.nats.client.impl.NoOpStatistics;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,11 +43,18 @@ final class PackingSender {
 
     /** Packs need the {@link OutboundFilter} on the connection's socket. */
     PackingSender(Connection connection, boolean isFiltered) {
-        boolean packs = isFiltered && !HAS_AGENT;
+        boolean packs = isFiltered
+                && !HAS_AGENT
+                && ClientLibrary.supports(ClientLibrary.Feature.PACKED_PUBLISHES, PackingSender::check);
         this.connection = connection;
         this.inbox = OwnedInbox.of(connection);
         this.replyPrefix = inbox.subject() + (packs ? OutboundFilter.INBOX_MARK : "") + ".";
         this.pack = packs ? new PublishPack(replyPrefix) : null;
+    }
+
+    private static void check() {
+        PublishPack.checkHeaders();
+        count(new NoOpStatistics(), 1, 1);
     }
 
     /** The reply subject of a message is this and its stamp. */
@@ -146,7 +155,9 @@ final class PackingSender {
         byte[] reference = pack.moveTo(queued);
         try {
             publishUninterrupted(() -> connection.publish(OutboundFilter.PACK_SUBJECT, reference));
-            count(packed.size() - 1, length);
+            if (connection.getStatistics() instanceof StatisticsCollector statistics) {
+                count(statistics, packed.size() - 1, length);
+            }
         } catch (RuntimeException e) {
             queued.remove(reference);
             packed.forEach(publish -> reject(publish, e));
@@ -179,13 +190,11 @@ final class PackingSender {
 
     /** jnats counts only the envelope. */
     @SuppressWarnings("deprecation") // no other method counts bytes without a message
-    private void count(int further, int bytes) {
-        if (connection.getStatistics() instanceof StatisticsCollector statistics) {
-            for (int i = 0; i < further; i++) {
-                statistics.incrementOut(0);
-            }
-            statistics.incrementOutBytes(bytes);
+    private static void count(StatisticsCollector statistics, int further, int bytes) {
+        for (int i = 0; i < further; i++) {
+            statistics.incrementOut(0);
         }
+        statistics.incrementOutBytes(bytes);
     }
 
     List<Unsent> takeUnsent() {

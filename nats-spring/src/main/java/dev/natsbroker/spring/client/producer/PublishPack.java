@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.wire.Ascii;
 import dev.natsbroker.spring.client.wire.QueuedPacks;
@@ -36,6 +37,19 @@ public final class PublishPack {
     /** The reply subject of a message is {@code replyPrefix} and its stamp. */
     public PublishPack(String replyPrefix) {
         this.replyPrefix = replyPrefix.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Checks that an id can be appended to the headers as jnats writes them. */
+    static void checkHeaders() {
+        Headers headers = new Headers().put("K", "v");
+        PublishPack pack = new PublishPack("");
+        pack.bytes = new byte[headersLength(headers, "1")];
+        pack.putHeaders(headers, "1");
+        String block = Ascii.text(pack.bytes, 0, pack.length).replace(": ", ":");
+        ClientLibrary.require(
+                pack.length == pack.bytes.length
+                        && block.equals(HEADERS_START + "K:v" + END + ID_START + "1" + END + END),
+                "it writes headers in another way");
     }
 
     /** Whether the subject is printable ASCII without wildcards and empty tokens. jnats decides on any other. */

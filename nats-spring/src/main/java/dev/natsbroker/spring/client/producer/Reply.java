@@ -53,7 +53,7 @@ record Reply(PublishOutcome outcome, JsonValue fields, boolean isOrdered) {
     }
 
     private static Reply acknowledgement(Message message) throws IOException, JetStreamApiException {
-        if (ClientLibrary.isKnown()) {
+        if (ClientLibrary.supports(ClientLibrary.Feature.CLONED_ACKS, RunAck::check)) {
             RunAck ack = new RunAck(message);
             return new Reply(new PublishOutcome.Stored(ack), ack.fields());
         }

@@ -1,9 +1,13 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.client.ClientLibrary;
+import dev.natsbroker.spring.client.wire.Ascii;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
+import io.nats.client.impl.NatsMessage;
 import io.nats.client.support.JsonValue;
+import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +22,22 @@ final class RunAck extends PublishAck implements Cloneable {
     RunAck(Message reply) throws IOException, JetStreamApiException {
         super(reply);
         this.sequence = super.getSeqno();
+    }
+
+    static void check() throws IOException, JetStreamApiException {
+        RunAck first = new RunAck(reply(1));
+        PublishAck clone = first.withSequence(2);
+        PublishAck parsed = new PublishAck(reply(2));
+        ClientLibrary.require(
+                first.getSeqno() == 1
+                        && clone.getSeqno() == parsed.getSeqno()
+                        && clone.getStream().equals(parsed.getStream())
+                        && JsonValueUtils.readLong(clone.getJv(), "seq", 0) == parsed.getSeqno(),
+                "a cloned acknowledgement differs from a parsed one");
+    }
+
+    private static Message reply(int sequence) {
+        return new NatsMessage("ack", null, Ascii.bytes("{\"stream\":\"S\",\"seq\":" + sequence + "}"));
     }
 
     /** All fields of the server's reply. */

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.client.pull;
 
-import dev.natsbroker.spring.client.ClientLibrary;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.PullRequestOptions;
@@ -35,13 +34,17 @@ public final class PullRequests {
 
     /** Requests packs if their messages can be built for this jnats. A server that has no packs ignores that field. */
     public void sendForPacks(String replyTo, PullRequestOptions request) {
-        if (!ClientLibrary.isKnown()) {
+        if (!PackCheck.passes()) {
             send(replyTo, request);
             return;
         }
+        connection.publish(subject, replyTo, forPacks(request));
+    }
+
+    static byte[] forPacks(PullRequestOptions request) {
         String json = request.toJson();
-        String extended = json.substring(0, json.length() - 1) + ",\"pack_bytes\":" + PACK_BYTES + "}";
-        connection.publish(subject, replyTo, extended.getBytes(StandardCharsets.US_ASCII));
+        return (json.substring(0, json.length() - 1) + ",\"pack_bytes\":" + PACK_BYTES + "}")
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Finds out whether requests reach the consumer: any status answers this one. */

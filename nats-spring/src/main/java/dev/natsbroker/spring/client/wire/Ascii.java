@@ -16,7 +16,7 @@ public final class Ascii {
         return text.getBytes(ISO_8859_1);
     }
 
-    static String text(byte[] bytes, int from, int length) {
+    public static String text(byte[] bytes, int from, int length) {
         return new String(bytes, from, length, ISO_8859_1);
     }
 

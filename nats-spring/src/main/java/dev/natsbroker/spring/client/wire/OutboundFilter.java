@@ -6,7 +6,7 @@ import java.util.UUID;
 
 /**
  * Stands between jnats' writer and a socket, and replaces each envelope by its {@code PublishPack}. Only control lines are looked at; a payload is
- * skipped by its size. Owned by the writer, which writes whole operations.
+ * skipped by its size. Owned by the writer.
  *
  * <p>It also drops what the {@code Producer} has sent before it knew of this socket. jnats keeps its outgoing queue through a reconnect, and those
  * messages would overtake the ones that were lost with the former socket. The producer sends them all again.
@@ -25,6 +25,7 @@ public final class OutboundFilter {
     private static final byte[] PUB = Ascii.bytes("PUB ");
     private static final byte[] HPUB = Ascii.bytes("HPUB ");
     private static final int LINE_END = 2;
+    private static final int NO_PUBLISH = -1;
 
     /** Up to this size, a copy costs less than a further write. */
     private static final int GATHERED_MAX = 32 * 1024;
@@ -38,37 +39,64 @@ public final class OutboundFilter {
     private byte[] kept = {};
     private int keptLength;
     private boolean hasBegun;
+    /** The beginning of an operation whose rest comes with the next write. No known version of jnats leaves one. */
+    private byte[] incomplete = {};
 
     public OutboundFilter(Sink sink) {
         this.sink = sink;
     }
 
     public void write(byte[] bytes, int length) throws IOException {
+        if (incomplete.length == 0) {
+            filter(bytes, length);
+            return;
+        }
+        byte[] joined = Arrays.copyOf(incomplete, incomplete.length + length);
+        System.arraycopy(bytes, 0, joined, incomplete.length, length);
+        incomplete = new byte[0];
+        filter(joined, joined.length);
+    }
+
+    private void filter(byte[] bytes, int length) throws IOException {
         keptLength = 0;
         int keepFrom = 0;
-        for (int at = 0; at < length; ) {
+        int at = 0;
+        while (at < length) {
             int lineEnd = lineEnd(bytes, at, length);
-            boolean hasHeaders = Ascii.startsWith(bytes, at, lineEnd, HPUB);
-            int next = lineEnd + LINE_END;
-            if (hasHeaders || Ascii.startsWith(bytes, at, lineEnd, PUB)) {
-                int subject = at + (hasHeaders ? HPUB : PUB).length;
-                next += number(bytes, tokenStart(bytes, lineEnd)) + LINE_END;
-                boolean isEnvelope = Ascii.startsWith(bytes, subject, lineEnd, ENVELOPE);
-                if (isEnvelope || isDropped(bytes, subject, lineEnd)) {
-                    keep(bytes, keepFrom, at);
-                    keepFrom = next;
-                }
-                if (isEnvelope && hasBegun) {
-                    // From the end, because an agent that instruments jnats may have added headers.
-                    QueuedPacks.write(bytes, next - LINE_END - QueuedPacks.REFERENCE_LENGTH, this::writePack);
-                }
+            int subject = lineEnd < length ? subjectOfPublish(bytes, at, lineEnd) : NO_PUBLISH;
+            int next = lineEnd
+                    + LINE_END
+                    + (subject == NO_PUBLISH ? 0 : number(bytes, tokenStart(bytes, lineEnd)) + LINE_END);
+            if (next > length) {
+                incomplete = Arrays.copyOfRange(bytes, at, length);
+                break;
+            }
+            boolean isEnvelope = subject != NO_PUBLISH && Ascii.startsWith(bytes, subject, lineEnd, ENVELOPE);
+            if (isEnvelope || (subject != NO_PUBLISH && isDropped(bytes, subject, lineEnd))) {
+                keep(bytes, keepFrom, at);
+                keepFrom = next;
+            }
+            if (isEnvelope && hasBegun) {
+                // From the end, because an agent that instruments jnats may have added headers.
+                QueuedPacks.write(bytes, next - LINE_END - QueuedPacks.REFERENCE_LENGTH, this::writePack);
             }
             at = next;
         }
-        if (keepFrom == 0) {
-            sink.write(bytes, length);
+        writeRest(bytes, keepFrom, at);
+    }
+
+    private static int subjectOfPublish(byte[] bytes, int at, int lineEnd) {
+        if (Ascii.startsWith(bytes, at, lineEnd, HPUB)) {
+            return at + HPUB.length;
+        }
+        return Ascii.startsWith(bytes, at, lineEnd, PUB) ? at + PUB.length : NO_PUBLISH;
+    }
+
+    private void writeRest(byte[] bytes, int from, int to) throws IOException {
+        if (from == 0) {
+            sink.write(bytes, to);
         } else {
-            keep(bytes, keepFrom, length);
+            keep(bytes, from, to);
             writeKept();
         }
     }

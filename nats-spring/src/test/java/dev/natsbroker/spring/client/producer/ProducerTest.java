@@ -129,8 +129,8 @@ class ProducerTest {
     }
 
     @Test
-    void shouldDoSoWithAnUnknownVersionOfJnats() throws Exception {
-        ClientLibrary.Assumption unknown = ClientLibrary.assume("9.9.9");
+    void shouldDoSoWithOnlyThePublicApiOfJnats() throws Exception {
+        ClientLibrary.Assumption unknown = ClientLibrary.assumeBroken(ClientLibrary.Feature.values());
         try (unknown) {
             connect(NatsScheduler.system());
 

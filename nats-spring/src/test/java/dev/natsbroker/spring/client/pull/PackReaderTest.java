@@ -3,6 +3,7 @@ package dev.natsbroker.spring.client.pull;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
 import io.nats.client.Message;
@@ -64,6 +65,16 @@ class PackReaderTest {
         assertThat(message.getReplyTo()).isEqualTo(ofMessage);
         assertThat(message.getSubject()).isEqualTo("a.b");
         assertThat(message.getData()).asString(US_ASCII).isEqualTo("hi");
+    }
+
+    interface DeliveryWithAnotherAck {
+        void termWithReason(String reason);
+    }
+
+    @Test
+    void shouldNoticeAWayToAcknowledgeThatAPackedMessageLacks() {
+        assertThatThrownBy(() -> PackCheck.requireOverridesOf(DeliveryWithAnotherAck.class))
+                .hasMessageContaining("termWithReason");
     }
 
     @Test

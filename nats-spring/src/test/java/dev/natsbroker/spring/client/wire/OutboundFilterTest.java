@@ -96,6 +96,20 @@ class OutboundFilterTest {
     }
 
     @Test
+    void shouldTakeOperationsInPiecesOfAnySize() throws IOException {
+        begin();
+        for (int size = 1; size < 100; size++) {
+            String operations = "PING\r\n" + envelope() + SINGLES + envelope();
+            StringBuilder all = new StringBuilder();
+            for (int at = 0; at < operations.length(); at += size) {
+                all.append(written(operations.substring(at, Math.min(at + size, operations.length()))));
+            }
+
+            assertThat(all).hasToString("PING\r\n" + SINGLES.repeat(3));
+        }
+    }
+
+    @Test
     void shouldForgetAPackThatALaterOneHasPassed() throws IOException {
         begin();
         String lost = envelope();

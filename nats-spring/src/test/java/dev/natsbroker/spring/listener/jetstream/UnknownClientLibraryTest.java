@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.client.ClientLibrary;
+import dev.natsbroker.spring.client.ClientLibrary.Feature;
 import dev.natsbroker.spring.client.ReaderWatch;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -17,11 +18,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** With a jnats that the starter does not know, everything works through the public API. */
+/** A feature whose check of jnats fails is replaced by the public API, and the others stay. */
 class UnknownClientLibraryTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -32,7 +35,7 @@ class UnknownClientLibraryTest {
     @RegisterExtension
     final LogCapture log = new LogCapture();
 
-    private final ClientLibrary.Assumption unknown = ClientLibrary.assume("3.0.0");
+    private ClientLibrary.Assumption unknown = () -> {};
     private final DefaultNatsConnectionFactory connections =
             new DefaultNatsConnectionFactory("plain", nats::options, BrokerFixture.SETTINGS);
 
@@ -42,9 +45,17 @@ class UnknownClientLibraryTest {
         connections.destroy();
     }
 
-    @Test
-    void shouldPublishAndConsumeWithoutItsInternals() throws Exception {
+    static Stream<List<Feature>> brokenFeatures() {
+        return Stream.concat(
+                Stream.of(List.of(), List.of(Feature.values())),
+                Stream.of(Feature.values()).map(List::of));
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokenFeatures")
+    void shouldPublishAndConsumeWithoutItsInternals(List<Feature> broken) throws Exception {
         // given
+        unknown = ClientLibrary.assumeBroken(broken.toArray(Feature[]::new));
         fixture.createStream();
         JetStreamTemplate template = new JetStreamTemplate(connections, new PayloadConverters());
         List<String> payloads =
@@ -63,13 +74,17 @@ class UnknownClientLibraryTest {
         // then
         fixture.awaitAllAcknowledged(payloads.size());
         listener.stop();
-        assertThat(handled)
-                .doesNotHaveAnyElementsOfTypes(PackedMessage.class)
-                .map(JetStreamFixture::text)
-                .isEqualTo(payloads);
+        assertThat(handled.stream().noneMatch(PackedMessage.class::isInstance))
+                .isEqualTo(broken.contains(Feature.PACKED_DELIVERIES));
+        assertThat(handled).map(JetStreamFixture::text).isEqualTo(payloads);
         Options options = connections.getConnection().getOptions();
-        assertThat(options.getDataPortType()).isEqualTo(Options.DEFAULT_DATA_PORT_TYPE);
-        assertThat(options.getReaderExecutor()).isNotInstanceOf(ReaderWatch.class);
-        assertThat(log.lines()).filteredOn(line -> line.contains("jnats 3.0.0")).hasSize(1);
+        assertThat(options.getDataPortType().equals(Options.DEFAULT_DATA_PORT_TYPE))
+                .isEqualTo(broken.contains(Feature.SOCKET_FILTERS));
+        assertThat(options.getReaderExecutor() instanceof ReaderWatch)
+                .isNotEqualTo(broken.contains(Feature.READER_WATCH));
+        // Without the filters, packed publishes are not even checked.
+        assertThat(log.lines())
+                .filteredOn(line -> line.contains("as the starter expects"))
+                .hasSize(Math.min(broken.size(), Feature.values().length - 1));
     }
 }
