@@ -53,6 +53,11 @@ public final class NatsClock {
         return new NatsClock(scheduler);
     }
 
+    /** Whether its time can be ahead of the timers of a library. */
+    public boolean canJump() {
+        return canJump;
+    }
+
     public long nanoTime() {
         return canJump ? timeWithJumps() : System.nanoTime();
     }

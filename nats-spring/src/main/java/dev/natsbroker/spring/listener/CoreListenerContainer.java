@@ -41,9 +41,10 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
         this.options = options;
         this.clock = connectionFactory.getClock();
         this.slots = new HandlerSlots(id, options.concurrency(), options.executor(), clock);
-        // The receiving thread and the container's own threads are interrupted on shutdown; an executor's threads are
-        // not.
-        this.invoker = new ListenerInvoker(id, handler, options.timeout(), options.executor() != null);
+        // The container's own threads are interrupted on shutdown, and so is the receiving thread when jnats' timer
+        // ends the drain. An executor's threads are not.
+        this.invoker =
+                new ListenerInvoker(id, handler, options.timeout(), options.executor() != null || clock.canJump());
         Replies replies = new Replies(converters, options, observation);
         this.processor =
                 new CoreMessageProcessor(this, invoker, options.errorHandler(), replies, observation, counters);

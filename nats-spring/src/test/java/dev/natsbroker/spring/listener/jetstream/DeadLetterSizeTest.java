@@ -159,7 +159,7 @@ class DeadLetterSizeTest {
         // given
         Subscription subscriber = fixture.connection().subscribe(fixture.deadLetters());
         fixture.connection().flush(LIMIT);
-        fixture.createStream();
+        fixture.createStream().createDeadLetterStream();
         JetStreamListenerContainer container = failing();
         byte[] payload = random((int) fixture.connection().getMaxPayload());
 
