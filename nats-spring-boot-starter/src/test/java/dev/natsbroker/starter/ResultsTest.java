@@ -211,6 +211,20 @@ class ResultsTest {
     }
 
     @Test
+    void shouldStoreAResultWhoseIdAnEquallyNamedStreamOfAnotherDomainHasUsed() throws Exception {
+        jetStream
+                .to("result.invoices.new")
+                .payload("invoice for coffee")
+                .header("Nats-Msg-Id", ORDERS + ".billing.1.0")
+                .header("Nats-Result-Source-Time", "1767225600000000000")
+                .publish();
+
+        bill(false, "tea");
+
+        assertThat(invoicesEver()).isEqualTo(2);
+    }
+
+    @Test
     void shouldGiveResultsTheIdThatAnEarlierReleaseWouldRepeat() throws Exception {
         bill(false, "tea");
 

@@ -61,6 +61,12 @@ public final class ListenerMessageIds {
         result.put(SOURCE_TIME, Long.toString(nanosOf(source.timestamp())));
     }
 
+    /** Whether the headers of a result show that it comes from another message. */
+    public static boolean hasOtherSource(@Nullable Headers result, NatsJetStreamMetaData source) {
+        String time = result == null ? null : result.getFirst(SOURCE_TIME);
+        return time != null && !time.equals(Long.toString(nanosOf(source.timestamp())));
+    }
+
     /**
      * The id of a message, made unique if a stream that is made again would repeat it; null if it has none. An id of that form without a time
      * is from release 0.3.0, or an application's own, and only the payload tells a repeat from a new message.

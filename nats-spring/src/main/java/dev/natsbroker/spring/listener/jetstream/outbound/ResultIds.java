@@ -8,6 +8,7 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.MessageInfo;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamInfo;
 import java.io.IOException;
@@ -55,32 +56,46 @@ final class ResultIds {
             ListenerMessageIds.addSourceTime(source.metaData(), result.headers());
             PublishAck ack =
                     publisher.publish(ListenerMessageIds.ofResultBySequence(source.metaData(), result.target()));
-            if (ack == null || !ack.isDuplicate() || !mayBeOfEarlierStream(ack, source)) {
+            if (ack == null || !ack.isDuplicate() || !mayBeOfOtherStream(ack, source)) {
                 return;
             }
         }
         publisher.publish(ListenerMessageIds.ofResult(source.metaData(), result.target()));
     }
 
-    /** Whether the result that has taken the id may come from a predecessor of the source's stream. In doubt, storing two is better than none. */
-    private boolean mayBeOfEarlierStream(PublishAck duplicate, Message source) {
+    /**
+     * Whether the result that has taken the id may come from a predecessor of the source's stream, or from an equally named one of another account or
+     * domain. In doubt, storing two is better than none.
+     */
+    private boolean mayBeOfOtherStream(PublishAck duplicate, Message source) {
         try {
             JetStreamManagement streams = source.getConnection().jetStreamManagement(options);
             ZonedDateTime created =
                     streams.getStreamInfo(source.metaData().getStream()).getCreateTime();
-            if (!remembersIdsOf(streams.getStreamInfo(duplicate.getStream()), created)) {
-                return false;
+            MessageInfo original = find(streams, duplicate);
+            if (original == null) {
+                return isFirstDelivery(source) || remembersIdsOf(streams.getStreamInfo(duplicate.getStream()), created);
             }
-            ZonedDateTime stored = streams.getMessage(duplicate.getStream(), duplicate.getSeqno())
-                    .getTime();
+            ZonedDateTime stored = original.getTime();
             // A restored stream is younger than its messages.
-            return stored == null
-                    || stored.isBefore(created)
-                            && stored.isBefore(source.metaData().timestamp());
-        } catch (JetStreamApiException e) {
-            return e.getApiErrorCode() == ErrorCodes.NO_MESSAGE || isFirstDelivery(source);
-        } catch (IOException e) { // a request that the user may not send gets no response
+            return ListenerMessageIds.hasOtherSource(original.getHeaders(), source.metaData())
+                    || stored == null
+                    || (stored.isBefore(created)
+                            && stored.isBefore(source.metaData().timestamp()));
+        } catch (IOException | JetStreamApiException e) { // a request that the user may not send gets no response
             return isFirstDelivery(source);
+        }
+    }
+
+    private static @Nullable MessageInfo find(JetStreamManagement streams, PublishAck ack)
+            throws IOException, JetStreamApiException {
+        try {
+            return streams.getMessage(ack.getStream(), ack.getSeqno());
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() == ErrorCodes.NO_MESSAGE) {
+                return null;
+            }
+            throw e;
         }
     }
 
