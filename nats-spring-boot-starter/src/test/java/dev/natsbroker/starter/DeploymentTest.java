@@ -89,6 +89,9 @@ class DeploymentTest {
                         PLACED.with("listener.max-ack-pending=100")),
                 new Change(
                         "the order by key is added", PLACED.with("listener.max-ack-pending=100"), PLACED.with(BY_KEY)),
+                new Change("the stream gets partitions", PLACED, PLACED.with("stream.partitions=3")).with(BY_KEY),
+                new Change("partitions and a subject are added", PLACED, BOTH.with("stream.partitions=2")),
+                setting("stream.partitions", 2, 4).with(BY_KEY),
                 setting("listener.max-ack-pending", 1, 100),
                 setting("listener.max-deliver", 20, 1),
                 setting("listener.retry.max-attempts", 3, 8),
@@ -137,6 +140,7 @@ class DeploymentTest {
                 Arguments.of(setting("listener.order-by", "key", "id"), "another order"),
                 Arguments.of(setting("listener.deliver-policy", "all", "new"), "deliver_policy is all"),
                 Arguments.of(setting("listener.mode", "pull", "push"), "mode is pull"),
+                Arguments.of(setting("stream.partitions", 2, 3), "or a multiple"),
                 Arguments.of(setting("stream.storage", "memory", "file"), "storage is"),
                 Arguments.of(
                         new Change(

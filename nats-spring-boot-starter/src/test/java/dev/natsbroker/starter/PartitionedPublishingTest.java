@@ -292,7 +292,7 @@ class PartitionedPublishingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {".partitions=2", ".partitions=8", ".partition-by="})
+    @ValueSource(strings = {".partitions=2", ".partitions=6", ".partition-by="})
     void shouldFailTheStartIfKeysWouldMove(String change) throws Exception {
         JetStreamOperations first = jetStream();
 

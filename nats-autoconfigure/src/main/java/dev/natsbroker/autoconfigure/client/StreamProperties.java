@@ -20,7 +20,7 @@ public class StreamProperties {
     /** Subjects that the stream captures. Defaults to the stream name. */
     private List<String> subjects = new ArrayList<>();
 
-    /** Number of partitions, which cannot be changed later. The limits of the stream apply to each. By default the stream is not partitioned. */
+    /** Number of partitions, which can grow to a multiple. The limits of the stream apply to each. By default the stream is not partitioned. */
     private @Nullable Integer partitions;
 
     /** Variable of the subjects that chooses the partition, such as "customer" for "orders.{customer}.>". Defaults to the message key. */

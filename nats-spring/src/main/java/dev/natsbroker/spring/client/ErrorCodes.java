@@ -41,7 +41,7 @@ public final class ErrorCodes {
     /** The stream lacks an earlier message of the producer. */
     public static final int PRODUCER_GAP = 11001;
     /** The stream has not stored this message of the producer, and has stored later ones. */
-    static final int PRODUCER_OVERTAKEN = 11002;
+    public static final int PRODUCER_OVERTAKEN = 11002;
     /** The stream no longer knows whether it has stored this message of the producer. */
     public static final int PRODUCER_FORGOTTEN = 11003;
 

@@ -1,9 +1,12 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.producer.PartitionRouter;
 import dev.natsbroker.spring.client.pull.SinglePull;
+import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.partition.ReadableStreams;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamStatusCheckedException;
@@ -38,6 +41,12 @@ final class ConsumerFetch {
 
     /** Throws what the client library does, as a {@link ConnectionCallback} may. */
     List<Message> from(String stream, PullRequestOptions request) throws Exception {
+        Partitioning successor =
+                new PartitionLookup(connection, JetStreamApi.optionsOf(connection)).findSuccessor(stream);
+        if (successor != null) {
+            fromPartitions(successor, request);
+            return received;
+        }
         try {
             pull(stream, request);
         } catch (JetStreamApiException e) {
@@ -58,8 +67,9 @@ final class ConsumerFetch {
                 + Objects.requireNonNullElse(request.getExpiresIn(), Duration.ZERO)
                         .toNanos();
         int wanted = request.getBatchSize();
-        List<String> answering = new ArrayList<>(partitioning.streams());
-        Collections.rotate(answering, -Math.floorMod(turn, answering.size()));
+        List<String> answering =
+                new ReadableStreams(connection, JetStreamApi.optionsOf(connection), consumer).of(partitioning);
+        Collections.rotate(answering, -Math.floorMod(turn, Math.max(1, answering.size())));
         askEach(answering, wanted);
         while (received.size() < wanted && !answering.isEmpty() && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), deadline - System.nanoTime()));

@@ -53,7 +53,8 @@ public final class DefaultNatsConnectionFactory
     private final Executor continuations = new ReplyThreads();
     private final Preparations preparations;
     private final PublishCounts publishCounts;
-    private final PartitionRoutes partitionRoutes = new PartitionRoutes();
+    private final PartitionRoutes partitionRoutes =
+            new PartitionRoutes(() -> getClock().nanoTime());
     private volatile NatsScheduler scheduler = NatsScheduler.system();
     private volatile NatsClock clock = NatsClock.system();
     private volatile @Nullable Producer producer;

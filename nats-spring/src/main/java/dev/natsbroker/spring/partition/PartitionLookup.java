@@ -11,12 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks a server how streams are partitioned. Its methods block, and throw as those of the client library do. */
 public final class PartitionLookup {
+    /** How often a running application asks whether its streams have got partitions. */
+    public static final Duration INTERVAL = Duration.ofSeconds(5);
+
     private static final Logger log = LoggerFactory.getLogger(PartitionLookup.class);
     private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
     private static final int STREAM_NOT_FOUND = 10059;
@@ -46,6 +50,19 @@ public final class PartitionLookup {
             }
             return known;
         }
+    }
+
+    /** Like {@link #find}, for a stream that has had no partitions so far. Until it has, that takes no permission to ask for them. */
+    public @Nullable Partitioning findSuccessor(String stream) throws IOException, JetStreamApiException {
+        return PartitionState.RETIRED.holdsFor(infoOf(stream)) ? find(stream) : null;
+    }
+
+    /** The numbers of all that a reader consumes: the retired stream while it exists, and the partitions. */
+    public List<Integer> partsOf(Partitioning stream) throws IOException, JetStreamApiException {
+        boolean hasRetired = stream.history().beganUndivided() && infoOf(stream.stream()) != null;
+        return IntStream.range(hasRetired ? Partitioning.UNDIVIDED : 0, stream.count())
+                .boxed()
+                .toList();
     }
 
     /** Like {@link #find}, and also null if the connection has no JetStream, or its user may not ask. */
@@ -104,10 +121,21 @@ public final class PartitionLookup {
 
     private @Nullable Partitioning ask(JetStreamOptions with, String stream, int number)
             throws IOException, JetStreamApiException {
+        StreamInfo info = infoOf(with, Partitioning.streamOf(stream, number));
+        Partitioning found = info == null || PartitionState.PREPARED.holdsFor(info)
+                ? null
+                : Partitioning.in(info.getConfiguration());
+        return found != null && found.stream().equals(stream) ? found : null;
+    }
+
+    /** One stream of the server; null if it is missing. */
+    public @Nullable StreamInfo infoOf(String name) throws IOException, JetStreamApiException {
+        return infoOf(options, name);
+    }
+
+    private @Nullable StreamInfo infoOf(JetStreamOptions with, String name) throws IOException, JetStreamApiException {
         try {
-            StreamInfo info = connection.jetStreamManagement(with).getStreamInfo(Partitioning.streamOf(stream, number));
-            Partitioning found = Partitioning.in(info.getConfiguration());
-            return found != null && found.stream().equals(stream) ? found : null;
+            return connection.jetStreamManagement(with).getStreamInfo(name);
         } catch (JetStreamApiException e) {
             if (e.getApiErrorCode() == STREAM_NOT_FOUND) {
                 return null;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.JetStreamApiException;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +26,23 @@ public final class PartitionRoutes {
 
     /** The server lacked the stream of a followed route. If that was confirmed, it is another JetStream; otherwise the stream may still come. */
     private record Absence(boolean wasConfirmed, long askedAt) {
-        boolean holdsFor(Route route) {
-            return wasConfirmed || (!route.isConfirmed && System.nanoTime() - askedAt < ABSENCE_NANOS);
+        boolean holdsFor(Route route, long now) {
+            return wasConfirmed || (!route.isConfirmed && now - askedAt < ABSENCE_NANOS);
         }
     }
 
     private final AtomicReference<List<Route>> routes = new AtomicReference<>(List.of());
     private final Map<String, Absence> absences = new ConcurrentHashMap<>();
+    private final LongSupplier nanoTime;
     private volatile Supplier<PartitionRoutes> followed = () -> this;
+
+    public PartitionRoutes() {
+        this(NatsClock.system()::nanoTime);
+    }
+
+    public PartitionRoutes(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
 
     /** Also looks for the streams of another connection, which may or may not lead to the same JetStream. */
     public void follow(Supplier<PartitionRoutes> other) {
@@ -64,8 +75,22 @@ public final class PartitionRoutes {
         });
     }
 
+    /** The same list until a route changes. */
+    public List<Route> snapshot() {
+        return routes.get();
+    }
+
     public List<Partitioning> all() {
         return routes.get().stream().map(Route::partitioning).toList();
+    }
+
+    /** A stream as the server has last described it; null if it has not. */
+    public @Nullable Partitioning confirmed(String stream) {
+        return routes.get().stream()
+                .filter(each -> each.isConfirmed && each.partitioning.stream().equals(stream))
+                .map(Route::partitioning)
+                .findAny()
+                .orElse(null);
     }
 
     public boolean isEmpty() {
@@ -91,7 +116,7 @@ public final class PartitionRoutes {
             return null;
         }
         Absence absence = absences.get(route.partitioning.stream());
-        return absence != null && absence.holdsFor(route) ? null : route;
+        return absence != null && absence.holdsFor(route, nanoTime.getAsLong()) ? null : route;
     }
 
     private @Nullable Route routeOf(String subject) {
@@ -121,7 +146,7 @@ public final class PartitionRoutes {
             throw new NatsException("Stream '" + declared.stream() + "' is declared with " + declared + ", but '"
                     + declared.streamOf(0) + "' does not exist; provision it");
         }
-        if (!declared.agreesWith(existing)) {
+        if (!existing.serves(declared)) {
             throw new NatsException(declared.describeConflictWith(existing));
         }
         confirm(existing);
@@ -137,7 +162,7 @@ public final class PartitionRoutes {
         String stream = route.partitioning.stream();
         Partitioning existing = server.findIfOffered(stream);
         if (existing == null || !existing.captures(subject)) {
-            absences.put(stream, new Absence(route.isConfirmed, System.nanoTime()));
+            absences.put(stream, new Absence(route.isConfirmed, nanoTime.getAsLong()));
         }
         if (existing == null) {
             return null;

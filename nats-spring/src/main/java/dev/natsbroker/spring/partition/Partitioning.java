@@ -14,16 +14,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a stream is divided. The partitions of {@code ORDERS} are the streams {@code ORDERS-0}, {@code ORDERS-1} and so on. Each captures its own prefix,
  * such as {@code ORDERS.1.}, and stores the message without it. Their metadata holds this description, so that other applications, and the server's
  * findings, can read it. Immutable.
+ *
+ * <p>Once the count has grown, the prefix names it, as in {@code ORDERS.1of8.}, so that nothing is stored for a publisher that divides by a former one.
  */
 public final class Partitioning {
     /** Every instance of a listener has a pull request open at each partition. */
     public static final int COUNT_MAX = 1000;
+
+    /** In place of a partition's number: the stream from before there were partitions. */
+    public static final int UNDIVIDED = -1;
+
+    static final String ANY_PREFIX = "*.*.>";
 
     private static final String STREAM = "partition.of";
     private static final String NUMBER = "partition.number";
@@ -39,6 +47,7 @@ public final class Partitioning {
     private final List<String> templates;
     private final List<KeyedSubject> subjects;
     private final List<String> prefixes;
+    private final PartitionHistory history;
 
     /**
      * Describes a partitioned stream.
@@ -48,18 +57,24 @@ public final class Partitioning {
      * @throws IllegalArgumentException if these cannot work together
      */
     public Partitioning(String stream, int count, @Nullable String keyName, List<String> templates) {
+        this(stream, count, keyName, templates, PartitionHistory.NONE);
+    }
+
+    private Partitioning(
+            String stream, int count, @Nullable String keyName, List<String> templates, PartitionHistory history) {
         if (count < 1 || count > COUNT_MAX) {
             throw new IllegalArgumentException(
                     "Stream '" + stream + "' has " + count + " partitions, but must have 1 to " + COUNT_MAX);
         }
         this.stream = stream;
         this.keyName = keyName;
+        this.history = history;
         this.templates = List.copyOf(templates);
         this.subjects = templates.stream()
                 .map(template -> parse(stream, template, keyName))
                 .toList();
         this.prefixes = IntStream.range(0, count)
-                .mapToObj(number -> stream + "." + number + ".")
+                .mapToObj(number -> stream + "." + number + (history.lastCount() > 0 ? "of" + count : "") + ".")
                 .toList();
     }
 
@@ -101,7 +116,8 @@ public final class Partitioning {
                 metadata.getOrDefault(STREAM, name),
                 Integer.parseInt(count),
                 metadata.get(KEY),
-                templates == null ? own : List.of(templates.split(" ")));
+                templates == null ? own : List.of(templates.split(" ")),
+                PartitionHistory.in(metadata));
     }
 
     /** The same for a declaration only: null for the configuration of a partition. */
@@ -109,7 +125,7 @@ public final class Partitioning {
         return metadataOf(configuration).containsKey(NUMBER) ? null : in(configuration);
     }
 
-    private static Map<String, String> metadataOf(StreamConfiguration configuration) {
+    static Map<String, String> metadataOf(StreamConfiguration configuration) {
         return Objects.requireNonNullElse(configuration.getMetadata(), Map.of());
     }
 
@@ -125,11 +141,10 @@ public final class Partitioning {
     public StreamConfiguration configure(StreamConfiguration declared, int number) {
         Map<String, String> metadata = describeIn(declared);
         metadata.put(NUMBER, Integer.toString(number));
-        String captured = prefixOf(number) + ">";
         return StreamConfiguration.builder(declared)
                 .name(streamOf(number))
-                .subjects(captured)
-                .subjectTransform(new SubjectTransform(captured, ">"))
+                .subjects(subjectsOf(number))
+                .subjectTransform(transformOf(number))
                 .republish(declared.getRepublish() == null ? republish() : declared.getRepublish())
                 .metadata(metadata)
                 .build();
@@ -137,14 +152,29 @@ public final class Partitioning {
 
     /** Whether a stream has the subjects and the transform of the partition {@code number}, but no description. */
     public boolean isUndescribed(StreamConfiguration existing, int number) {
-        String captured = prefixOf(number) + ">";
         return in(existing) == null
-                && existing.getSubjects().equals(List.of(captured))
-                && new SubjectTransform(captured, ">").equals(existing.getSubjectTransform());
+                && existing.getSubjects().equals(subjectsOf(number))
+                && transformOf(number).equals(existing.getSubjectTransform());
+    }
+
+    private List<String> subjectsOf(int number) {
+        return Stream.of(prefixOf(number) + ">", mappedToken() + "." + number + ".>")
+                .distinct()
+                .toList();
+    }
+
+    /** A mapping needs a whole token for the number, so its first one names the count. */
+    private String mappedToken() {
+        return history.lastCount() > 0 ? stream + "-of" + count() : stream;
+    }
+
+    private SubjectTransform transformOf(int number) {
+        return new SubjectTransform(history.lastCount() > 0 ? ANY_PREFIX : prefixOf(number) + ">", ">");
     }
 
     private Map<String, String> describeIn(StreamConfiguration configuration) {
         Map<String, String> metadata = new TreeMap<>(metadataOf(configuration));
+        history.addTo(metadata);
         metadata.put(STREAM, stream);
         metadata.put(COUNT, Integer.toString(count()));
         metadata.put(SUBJECTS, String.join(" ", templates));
@@ -178,6 +208,15 @@ public final class Partitioning {
         return prefixes.size();
     }
 
+    public PartitionHistory history() {
+        return history;
+    }
+
+    /** The same subjects and key at another time. */
+    public Partitioning with(int count, PartitionHistory before) {
+        return new Partitioning(stream, count, keyName, templates, before);
+    }
+
     /** The variable of the subjects that is the key; null if the message key is. */
     public @Nullable String keyName() {
         return keyName;
@@ -195,10 +234,10 @@ public final class Partitioning {
 
     /** The name of a partition's stream. */
     public String streamOf(int number) {
-        return streamOf(stream, number);
+        return number == UNDIVIDED ? stream : streamOf(stream, number);
     }
 
-    static String streamOf(String stream, int number) {
+    public static String streamOf(String stream, int number) {
         return stream + "-" + number;
     }
 
@@ -209,7 +248,7 @@ public final class Partitioning {
 
     /** What a subject begins with on its way to a partition. */
     public String prefixOf(int number) {
-        return prefixes.get(number);
+        return number == UNDIVIDED ? stream + ".retired." : prefixes.get(number);
     }
 
     /** Whether a subject of the stream overlaps one of these. */
@@ -261,14 +300,38 @@ public final class Partitioning {
         return subjects.stream()
                 .filter(subject -> subject.keyToken() >= 0)
                 .map(subject -> "\"%s\": \"%s.{{partition(%s,%s)}}.%s\""
-                        .formatted(subject.filter(), stream, count(), subject.keyWildcard(), subject.asDestination()))
+                        .formatted(
+                                subject.filter(),
+                                mappedToken(),
+                                count(),
+                                subject.keyWildcard(),
+                                subject.asDestination()))
                 .toList();
     }
 
     /** Whether each message that both know belongs to the same partition in both. */
     public boolean agreesWith(Partitioning other) {
+        return count() == other.count() && hasKeyOf(other);
+    }
+
+    /** Whether this has grown out of {@code former}, which is null for the stream without partitions. */
+    public boolean succeeds(@Nullable Partitioning former) {
+        return former == null
+                ? history.beganUndivided()
+                : count() > former.count() && history.counts().contains(former.count()) && hasKeyOf(former);
+    }
+
+    /** Whether an application with that declaration can use this stream. */
+    public boolean serves(Partitioning declared) {
+        return declared.agreesWith(this) || succeeds(declared);
+    }
+
+    public boolean canGrowTo(Partitioning wanted) {
+        return wanted.count() > count() && wanted.count() % count() == 0 && hasKeyOf(wanted);
+    }
+
+    private boolean hasKeyOf(Partitioning other) {
         return stream.equals(other.stream)
-                && count() == other.count()
                 && (keyName == null) == (other.keyName == null)
                 && subjects.stream()
                         .allMatch(
@@ -278,7 +341,10 @@ public final class Partitioning {
     /** Says why an application with this declaration cannot use the {@code existing} stream, with which it does not agree. */
     public String describeConflictWith(Partitioning existing) {
         return "Stream '" + stream + "' is declared with " + this + ", but has " + existing
-                + ". That cannot change, because keys would move and lose their order; declare it as it is, or declare a stream with another name and other subjects";
+                + (existing.canGrowTo(this)
+                        ? "; declare it as it is, or start once with nats.jetstream.provision=update to add the partitions"
+                        : ". That cannot change, because keys would lose their order; keep the key, and declare "
+                                + existing.count() + " partitions or a multiple of that");
     }
 
     @Override

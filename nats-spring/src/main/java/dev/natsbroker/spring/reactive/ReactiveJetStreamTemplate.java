@@ -1,21 +1,15 @@
 package dev.natsbroker.spring.reactive;
 
-import dev.natsbroker.spring.client.producer.PartitionRouter;
-import dev.natsbroker.spring.core.JetStreamException;
-import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.Redrive;
 import dev.natsbroker.spring.core.RedriveStatus;
 import dev.natsbroker.spring.core.StreamMessageSpec;
-import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
-import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
 /**
@@ -76,29 +70,8 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
 
     @Override
     public <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, Class<T> type) {
-        return pull(stream, consumer)
-                .onErrorResume(
-                        ReactiveJetStreamTemplate::isStreamNotFound,
-                        missing -> pullPartitions(stream, consumer, missing))
+        return new StreamPulls(connections, jetStream, stream, consumer)
+                .messages()
                 .map(message -> new ReactiveDelivery<>(message, converters, type));
-    }
-
-    private static boolean isStreamNotFound(Throwable failure) {
-        return failure instanceof JetStreamException refusal
-                && refusal.getErrorCode() == JetStreamFailures.STREAM_NOT_FOUND;
-    }
-
-    private Flux<Message> pull(String stream, String consumer) {
-        return Flux.create(
-                sink -> new PullLoop(connections, stream, consumer, sink).start(), FluxSink.OverflowStrategy.BUFFER);
-    }
-
-    private Flux<Message> pullPartitions(String stream, String consumer, Throwable missing) {
-        return Elastic.<Partitioning>call(() -> jetStream.<@Nullable Partitioning>execute(
-                        connection -> PartitionRouter.of(connection).find(stream)))
-                .switchIfEmpty(Mono.error(missing))
-                .flatMapIterable(Partitioning::streams)
-                .flatMap(partition -> pull(partition, consumer), Partitioning.COUNT_MAX, 1)
-                .doOnDiscard(Message.class, Message::nak);
     }
 }

@@ -1,12 +1,16 @@
 package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.core.JetStreamException;
+import dev.natsbroker.spring.partition.PartitionHistory;
+import dev.natsbroker.spring.partition.PartitionLookup;
+import dev.natsbroker.spring.partition.PartitionState;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,11 +34,15 @@ public final class PartitionProvisioning {
 
     private static final Duration CREATION_MAX = Duration.ofMinutes(1);
 
+    private final Connection connection;
+    private final JetStreamOptions options;
     private final StreamProvisioning streams;
     private final Provision provision;
 
     /** Creates a provisioner that uses the given connection. */
     public PartitionProvisioning(Connection connection, JetStreamOptions options, Provision provision) {
+        this.connection = connection;
+        this.options = options;
         this.streams = new StreamProvisioning(connection, options, provision);
         this.provision = provision;
     }
@@ -41,11 +50,12 @@ public final class PartitionProvisioning {
     /**
      * Makes sure that all partitions exist, as far as the mode allows, and returns them by their numbers.
      *
-     * @param declared a configuration of which {@link Partitioning#declaredBy} returns {@code partitioning}
-     * @throws TopologyException also if the stream is divided differently, which no mode changes
+     * @param declared a configuration of which {@link Partitioning#declaredBy} returns {@code wanted}
+     * @throws TopologyException also if the stream is divided differently, and the mode or the difference allows no change
      */
-    public List<StreamInfo> provision(StreamConfiguration declared, Partitioning partitioning) {
+    public List<StreamInfo> provision(StreamConfiguration declared, Partitioning wanted) {
         requireNoInputOfItsOwn(declared);
+        Partitioning partitioning = align(declared, wanted);
         boolean isNew = !wasComplete(declared, partitioning);
         if (isNew) {
             requireUnclaimed(partitioning);
@@ -62,6 +72,95 @@ public final class PartitionProvisioning {
             requireUnclaimed(partitioning); // until now, another application could not see the partitions
         }
         return List.of(provisioned);
+    }
+
+    /** Provisions a stream that is declared without partitions. Returns null if another release has given it some, which then stay as they are. */
+    public @Nullable StreamInfo provisionUndivided(StreamConfiguration declared) {
+        String name = String.valueOf(declared.getName());
+        try {
+            StreamInfo plain = streams.provision(declared);
+            return PartitionState.RETIRED.holdsFor(plain) && resume(name, 0) != null ? null : plain;
+        } catch (TopologyException e) {
+            boolean isMissing = e.getErrorCode() == 0 && streams.find(name) == null;
+            if (isMissing
+                    && new PartitionLookup(connection, options)
+                            .allIfDisclosed().stream()
+                                    .anyMatch(each -> each.stream().equals(name)
+                                            && each.history().beganUndivided())) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** See {@link PartitionLookup#partsOf}. */
+    public List<Integer> partsOf(Partitioning stream) {
+        return streams.ask(
+                "stream '" + stream.stream() + "'",
+                jetStream -> new PartitionLookup(connection, options).partsOf(stream));
+    }
+
+    /** Adds the partitions that the mode allows, and returns the declaration with the count that the stream then has. */
+    private Partitioning align(StreamConfiguration declared, Partitioning wanted) {
+        Partitioning existing = resume(wanted.stream(), wanted.count());
+        if (existing != null && existing.serves(wanted)) {
+            return wanted.with(existing.count(), existing.history().withIdsExpiringAt(Instant.EPOCH));
+        }
+        if (existing == null && streams.find(wanted.stream()) != null) {
+            if (!provision.mayUpdate()) {
+                throw undivided(wanted);
+            }
+            requireOwnSubjects(wanted);
+            return change(declared, wanted.with(wanted.count(), wanted.history().plus(0)));
+        }
+        if (existing != null && existing.canGrowTo(wanted) && provision.mayUpdate()) {
+            PartitionHistory history = existing.history().plus(existing.count());
+            change(declared, existing.with(wanted.count(), history));
+            return wanted.with(wanted.count(), history);
+        }
+        return wanted;
+    }
+
+    private Partitioning change(StreamConfiguration declared, Partitioning target) {
+        log.info("Stream '{}' gets {}", target.stream(), target);
+        return streams.ask("stream '" + target.stream() + "'", jetStream -> {
+            PartitionChange change = new PartitionChange(connection, options, target);
+            change.prepare(declared);
+            change.finish();
+            return target;
+        });
+    }
+
+    /** Finishes a change that has switched a stream, if the mode may create. Returns how the stream is divided; null if it is not. */
+    @Nullable
+    Partitioning resume(String stream, int declaredCount) {
+        Partitioning first = statedBy(stream, 0);
+        Partitioning existing = first == null && declaredCount > 1 ? statedBy(stream, 1) : first;
+        if (existing == null || existing.history().isEmpty() || !provision.mayCreate()) {
+            return existing;
+        }
+        return streams.ask("stream '" + stream + "'", jetStream -> {
+            new PartitionChange(connection, options, existing).finish();
+            return Objects.requireNonNullElse(statedBy(stream, 0), existing);
+        });
+    }
+
+    private @Nullable Partitioning statedBy(String stream, int number) {
+        StreamInfo partition = streams.find(Partitioning.streamOf(stream, number));
+        if (partition == null
+                || (PartitionState.PREPARED.holdsFor(partition)
+                        && PartitionState.OPEN.holdsFor(streams.find(stream)))) {
+            return null;
+        }
+        Partitioning stated = Partitioning.in(partition.getConfiguration());
+        return stated != null && stated.stream().equals(stream) ? stated : null;
+    }
+
+    /** Whether a change of partitions has taken a stream out of the reach of this declaration, whose update would undo the change. */
+    static boolean isSuperseded(StreamConfiguration declared, StreamConfiguration existing) {
+        Partitioning wanted = Partitioning.in(declared);
+        Partitioning stated = wanted == null ? null : Partitioning.in(existing);
+        return PartitionState.of(existing) != PartitionState.OPEN || (stated != null && stated.succeeds(wanted));
     }
 
     private static void requireNoInputOfItsOwn(StreamConfiguration declared) {
@@ -144,14 +243,21 @@ public final class PartitionProvisioning {
 
     /** The server cannot see the overlap, because the partitions capture other subjects than applications use. */
     private void requireUnclaimed(Partitioning declared) {
-        String name = declared.stream();
-        if (streams.find(name) != null) {
-            throw refusal(
-                    name,
-                    "Stream '" + name + "' is declared with " + declared
-                            + ", but exists without partitions, and cannot be divided; "
-                            + "remove 'partitions', or declare a stream with another name and other subjects");
+        if (PartitionState.OPEN.holdsFor(streams.find(declared.stream()))) {
+            throw undivided(declared);
         }
+        requireOwnSubjects(declared);
+    }
+
+    private static TopologyException undivided(Partitioning declared) {
+        return refusal(
+                declared.stream(),
+                "Stream '" + declared.stream() + "' is declared with " + declared
+                        + ", but exists without partitions; remove 'partitions', or start once with nats.jetstream.provision=update to divide it");
+    }
+
+    private void requireOwnSubjects(Partitioning declared) {
+        String name = declared.stream();
         List<String> others = streams.capturing(declared.filters()).stream()
                 .filter(other -> !other.equals(name))
                 .toList();
@@ -172,7 +278,7 @@ public final class PartitionProvisioning {
                     "Declared stream '" + declared.stream() + "' needs the name '" + configuration.getName()
                             + "' for a partition, but another stream has it; rename one of them");
         }
-        if (!declared.agreesWith(existing)) {
+        if (!existing.serves(declared) && !declared.succeeds(existing)) {
             throw refusal(declared.stream(), declared.describeConflictWith(existing));
         }
     }

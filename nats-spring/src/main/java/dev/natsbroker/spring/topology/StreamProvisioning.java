@@ -94,6 +94,9 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
 
     @Override
     protected List<Difference> differences(StreamConfiguration declared, StreamInfo existing) {
+        if (PartitionProvisioning.isSuperseded(declared, existing.getConfiguration())) {
+            return List.of();
+        }
         StreamConfiguration present = existing.getConfiguration();
         return DeclaredFields.differences(DefaultReplicas.resolve(declared, present), present);
     }
@@ -151,6 +154,9 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
     protected StreamInfo update(JetStreamManagement jetStream, StreamConfiguration declared, StreamInfo existing)
             throws IOException, JetStreamApiException {
         StreamConfiguration present = existing.getConfiguration();
+        if (PartitionProvisioning.isSuperseded(declared, present)) {
+            return existing;
+        }
         if (!present.getSubjects().containsAll(declared.getSubjects())) {
             requireNoPartitionedTwin(declared);
         }
@@ -159,7 +165,7 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
         return DeclaredFields.areEqual(updated, present) ? existing : jetStream.updateStream(updated);
     }
 
-    private static StreamConfiguration updated(StreamConfiguration declared, StreamConfiguration existing) {
+    static StreamConfiguration updated(StreamConfiguration declared, StreamConfiguration existing) {
         try {
             StreamConfiguration updated = StreamConfiguration.instance(DeclaredFields.over(existing, declared));
             return fitWindow(updated, declared);

@@ -9,6 +9,7 @@ import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.Preparation;
+import dev.natsbroker.spring.partition.PartitionRoutes;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -66,6 +68,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
     private final Duration pause;
     private volatile boolean running;
     private volatile @Nullable Future<?> late;
+    private volatile @Nullable PartitionWatch watch;
     private @Nullable String lastFailure;
     /** The request timeout, doubled after each timeout, so that a slow server eventually succeeds. */
     private Duration answerLimit;
@@ -103,6 +106,13 @@ public final class TopologyProvisioner implements SmartLifecycle {
     @Override
     public void start() {
         running = true;
+        provisionAtStart();
+        PartitionWatch started = new PartitionWatch(connectionFactory, topology, provision);
+        watch = started;
+        started.start();
+    }
+
+    private void provisionAtStart() {
         if (!partitioned.isEmpty() && !(connectionFactory instanceof DefaultNatsConnectionFactory)) {
             connectionFactory.whenConnected().thenAccept(this::declareRoutes);
         }
@@ -132,9 +142,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
     }
 
     private void declareRoutes(Connection connection) {
-        partitioned.forEach(Producers.of(connection, connectionFactory.getJetStreamOptions())
-                .partitions()
-                .routes()::declare);
+        partitioned.forEach(routesOf(connection)::declare);
     }
 
     private void provisionUntil(long deadline, Connection connection) throws TimeoutException, InterruptedException {
@@ -214,7 +222,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
         JetStreamOptions options = JetStreamOptions.builder(connectionFactory.getJetStreamOptions())
                 .requestTimeout(limit)
                 .build();
-        StreamProvisioning streams = new StreamProvisioning(connection, options, provision);
+        PartitionProvisioning streams = new PartitionProvisioning(connection, options, provision);
         ConsumerProvisioning<ConsumerDeclaration> consumers =
                 ConsumerProvisioning.ofDeclared(connection, options, provision);
         List<NatsException> outages = new ArrayList<>();
@@ -222,13 +230,13 @@ public final class TopologyProvisioner implements SmartLifecycle {
             for (StreamConfiguration declared : topology.streams().values()) {
                 Partitioning partitioning = Partitioning.declaredBy(declared);
                 if (partitioning == null) {
-                    warnOfIgnoredKeys(streams.provision(declared).getConfiguration());
+                    provisionUndivided(connection, streams, declared);
                 } else {
                     despiteOutage(outages, () -> provisionPartitions(connection, options, declared, partitioning));
                 }
             }
             for (ConsumerDeclaration declared : topology.consumers()) {
-                List<String> partitions = partitionsOf(declared.stream());
+                List<String> partitions = partitionsOf(connection, streams, declared.stream());
                 if (partitions.isEmpty()) {
                     consumers.provision(declared);
                 }
@@ -260,14 +268,12 @@ public final class TopologyProvisioner implements SmartLifecycle {
     }
 
     private void provisionPartitions(
-            Connection connection, JetStreamOptions options, StreamConfiguration declared, Partitioning partitioning) {
+            Connection connection, JetStreamOptions options, StreamConfiguration declared, Partitioning wanted) {
         StreamInfo first = new PartitionProvisioning(connection, options, provision)
-                .provision(declared, partitioning)
+                .provision(declared, wanted)
                 .get(0);
-        Producers.of(connection, connectionFactory.getJetStreamOptions())
-                .partitions()
-                .routes()
-                .confirm(Objects.requireNonNull(Partitioning.in(first.getConfiguration())));
+        Partitioning partitioning = Objects.requireNonNull(Partitioning.in(first.getConfiguration()));
+        routesOf(connection).confirm(partitioning);
         if (!partitioning.mappings().isEmpty()) {
             log.info(
                     "Stream '{}' has {}. Other clients can publish to it if the servers have: mappings {}",
@@ -285,10 +291,34 @@ public final class TopologyProvisioner implements SmartLifecycle {
         warnOfIgnoredKeys(first.getConfiguration());
     }
 
-    private List<String> partitionsOf(String name) {
+    private void provisionUndivided(
+            Connection connection, PartitionProvisioning streams, StreamConfiguration declared) {
+        StreamInfo plain = streams.provisionUndivided(declared);
+        if (plain != null) {
+            warnOfIgnoredKeys(plain.getConfiguration());
+            return;
+        }
+        Partitioning successor = Objects.requireNonNull(streams.resume(String.valueOf(declared.getName()), 0));
+        routesOf(connection).confirm(successor);
+        log.warn(
+                "Stream '{}' is declared without partitions, but has got {}; they are used as they are",
+                successor.stream(),
+                successor);
+    }
+
+    private PartitionRoutes routesOf(Connection connection) {
+        return Producers.of(connection, connectionFactory.getJetStreamOptions())
+                .partitions()
+                .routes();
+    }
+
+    private List<String> partitionsOf(Connection connection, PartitionProvisioning streams, String name) {
         StreamConfiguration declared = topology.findStream(name);
-        Partitioning partitioning = declared == null ? null : Partitioning.declaredBy(declared);
-        return partitioning == null ? List.of() : partitioning.streams();
+        Partitioning known = routesOf(connection).confirmed(name);
+        Partitioning stream = known == null && declared != null ? Partitioning.declaredBy(declared) : known;
+        return stream == null
+                ? List.of()
+                : streams.partsOf(stream).stream().map(stream::streamOf).toList();
     }
 
     private static void warnOfIgnoredKeys(StreamConfiguration stream) {
@@ -316,6 +346,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
     public void stop() {
         running = false;
         Future<?> task = late;
+        Optional.ofNullable(watch).ifPresent(PartitionWatch::stop);
         late = null;
         if (task != null) {
             task.cancel(true);

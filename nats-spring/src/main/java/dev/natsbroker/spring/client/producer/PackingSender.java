@@ -6,8 +6,8 @@ import dev.natsbroker.spring.client.wire.OutboundFilter;
 import dev.natsbroker.spring.client.wire.OwnedInbox;
 import dev.natsbroker.spring.client.wire.QueuedPacks;
 import dev.natsbroker.spring.client.wire.Stamp;
+import dev.natsbroker.spring.partition.Probe;
 import io.nats.client.Connection;
-import io.nats.client.NUID;
 import io.nats.client.StatisticsCollector;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NoOpStatistics;
@@ -25,8 +25,6 @@ final class PackingSender {
     /** This agent traces the messages that jnats sees, so it must see each. */
     private static final boolean HAS_AGENT =
             ClassUtils.isPresent("io.opentelemetry.javaagent.OpenTelemetryAgent", PackingSender.class.getClassLoader());
-
-    private static final String NO_SUCH_ID = "probe-" + NUID.nextGlobal();
 
     /** A message that jnats has rejected. */
     record Unsent(PendingPublish publish, RuntimeException failure) {}
@@ -106,6 +104,16 @@ final class PackingSender {
         }
     }
 
+    /** Sends an empty message that is repeated until it has an answer. */
+    void probe(String subject, Stamp stamp, Headers headers) {
+        flush();
+        try {
+            publishUninterrupted(() -> connection.publish(subject, replyPrefix + stamp.text(), headers, new byte[0]));
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            // its publish times out if that lasts
+        }
+    }
+
     private static @Nullable Headers headersOf(PendingPublish publish) {
         Headers given = publish.message().headers();
         String id = publish.addedId();
@@ -113,7 +121,7 @@ final class PackingSender {
         if (!publish.isProbe()) {
             return all;
         }
-        Headers probe = new Headers(all).put(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, NO_SUCH_ID);
+        Headers probe = new Headers(all).put(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, Probe.NO_SUCH_ID);
         probe.remove(
                 NatsJetStreamConstants.EXPECTED_LAST_SEQ_HDR,
                 NatsJetStreamConstants.EXPECTED_LAST_SUB_SEQ_HDR,

@@ -26,6 +26,7 @@ final class Patience {
         int refusals = publish.countRefusal();
         boolean isUnheard = refusal.cause() == Cause.NO_RESPONDERS;
         if (refusal.cause() == Cause.CONNECTION
+                || (isUnheard && refusals > RETRIES_ON_A_SINGLE_SERVER && port.mayBeMoving(publish))
                 || (timeouts.outlastsOutage() && (!isUnheard || mayHaveStream(publish)))) {
             return publish.call().deadline() - now <= LAST_ATTEMPT;
         }
@@ -40,7 +41,7 @@ final class Patience {
 
     /** Whether the message's subject is known to have no stream, so that it should not take the room of others. */
     boolean isFutile(PendingPublish publish) {
-        return knowledgeOf(publish) == StreamLookup.Knowledge.NO_STREAM;
+        return knowledgeOf(publish) == StreamLookup.Knowledge.NO_STREAM && !port.mayBeMoving(publish);
     }
 
     /** Whether the time for a subject without a stream is over. */

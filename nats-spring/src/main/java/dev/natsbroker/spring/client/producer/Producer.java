@@ -11,7 +11,9 @@ import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.wire.SipHash;
 import dev.natsbroker.spring.client.wire.Stamp;
+import dev.natsbroker.spring.partition.ChangeSearch;
 import dev.natsbroker.spring.partition.PartitionRoutes;
+import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
@@ -19,6 +21,7 @@ import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
+import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -85,6 +88,7 @@ public final class Producer {
     private final Completions completions;
     private final StreamLookup lookup;
     private final PartitionRouter partitions;
+    private final ChangeSearch search;
     private final DuplicateWindows duplicateWindows;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -94,6 +98,7 @@ public final class Producer {
     private final PublishQueue queue = new PublishQueue(new Port(), SipHash.random());
     private final PublishLedger ledger = queue.ledger();
     private final UnroutedPublishes unrouted;
+    private final PartitionChanges changes;
     private final PublishWindow window;
     private final PackingSender sender;
     private final ServerLink link;
@@ -113,6 +118,8 @@ public final class Producer {
         this.lookup = new StreamLookup(connection, settings.options());
         this.partitions = new PartitionRouter(connection, settings.options(), settings.routes());
         this.unrouted = new UnroutedPublishes(new Port(), partitions, ledger);
+        this.search = new ChangeSearch(connection, settings.options(), settings.routes());
+        this.changes = new PartitionChanges(new Port(), settings.routes(), queue);
         this.duplicateWindows = new DuplicateWindows(connection, settings.options(), scheduler);
         this.window = new PublishWindow(scheduler.nanoTime());
         this.sender = new PackingSender(connection, settings.isFiltered());
@@ -285,7 +292,7 @@ public final class Producer {
         } else if (waitsForLookup(publish.call(), routed)) {
             unrouted.add(publish, routed.stream());
         } else {
-            queue.add(publish, now);
+            changes.add(publish, now);
         }
         keepTicking();
         return publish;
@@ -327,7 +334,9 @@ public final class Producer {
         Reply reply = Reply.of(message);
         update(now -> {
             int before = ledger.size();
-            queue.answered(stamp, reply, now);
+            if (!changes.answered(stamp, reply, now)) {
+                queue.answered(stamp, reply, now);
+            }
             // Single messages would fill jnats' outgoing queue, and older versions of nats-server buffer only 10,000.
             if (sender.canPack() && before - ledger.size() > 1) {
                 window.acknowledged(before - ledger.size());
@@ -367,6 +376,9 @@ public final class Producer {
         }
         queue.advance(now);
         unrouted.advance(now);
+        if (link.isUp() && !lacksJetStream()) {
+            changes.advance(now);
+        }
     }
 
     /** Waits until all publishes have their outcome, at most for {@code limit}, and accepts no more. Fails the rest, and returns their number. */
@@ -454,7 +466,25 @@ public final class Producer {
         isLingering = false;
     }
 
-    private final class Port implements PublishQueue.Port, UnroutedPublishes.Port {
+    private final class Port implements PublishQueue.Port, UnroutedPublishes.Port, PartitionChanges.Port {
+        @Override
+        public void searchChanges(List<String> subjects, ObjLongConsumer<List<Partitioning>> then) {
+            scheduler.execute(() -> {
+                List<Partitioning> prepared = search.search(subjects);
+                update(now -> then.accept(prepared, now));
+            });
+        }
+
+        @Override
+        public void probe(String subject, Stamp stamp, Headers headers) {
+            sender.probe(subject, stamp, headers);
+        }
+
+        @Override
+        public boolean mayBeMoving(PendingPublish publish) {
+            return hasJetStream() && changes.mayConcern(publish);
+        }
+
         @Override
         public void lookUpPartitions(String subject, ObjLongConsumer<Optional<PartitionRouter.LookupFailure>> then) {
             scheduler.execute(() -> {
@@ -471,7 +501,7 @@ public final class Producer {
             ledger.address(publish, routed.message(), routed.stream());
             PublishFailure failure = routed.failure();
             if (failure == null) {
-                queue.add(publish, now);
+                changes.add(publish, now);
             } else {
                 ledger.giveUp(publish, failure, now);
             }

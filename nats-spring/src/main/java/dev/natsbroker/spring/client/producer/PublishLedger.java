@@ -38,6 +38,10 @@ final class PublishLedger {
         return byOrder.size();
     }
 
+    long lastOrder() {
+        return lastOrder;
+    }
+
     long bytes() {
         return bytes;
     }

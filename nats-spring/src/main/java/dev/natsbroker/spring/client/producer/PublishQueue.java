@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,11 @@ final class PublishQueue {
         boolean hasJetStream();
 
         long maxPayload();
+
+        /** Whether the stream of a publish may be getting partitions, so that it is worth waiting although nobody has its subject. */
+        default boolean mayBeMoving(PendingPublish publish) {
+            return false;
+        }
 
         /** A message that cannot be sent is reported to {@link PublishQueue#notSent}. */
         void send(PendingPublish publish, Stamp stamp);
@@ -257,6 +263,11 @@ final class PublishQueue {
                 plain.add(publish);
             }
         }
+    }
+
+    /** The first publish of each queue whose stream does not answer. */
+    Stream<PendingPublish> unanswered() {
+        return queues().stream().filter(StreamQueue::isInTrouble).flatMap(queue -> Stream.ofNullable(queue.first()));
     }
 
     private List<StreamQueue> queues() {

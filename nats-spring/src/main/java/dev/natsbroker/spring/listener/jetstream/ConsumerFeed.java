@@ -19,11 +19,15 @@ import dev.natsbroker.spring.listener.jetstream.source.PullShares;
 import dev.natsbroker.spring.listener.jetstream.source.PullSource;
 import dev.natsbroker.spring.listener.jetstream.source.PushSource;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.partition.ReadOrder;
 import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.StreamInfo;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,7 +69,7 @@ final class ConsumerFeed implements Recovery.Target {
             Run run) {}
 
     /** What sets the feed of a partition apart. */
-    record Partition(Partitioning of, int number, PullShares shares, Executor executor) {}
+    record Partition(Partitioning of, int number, ReadOrder order, PullShares shares, Executor executor) {}
 
     private final Shared shared;
     private final @Nullable Partition partition;
@@ -166,6 +170,9 @@ final class ConsumerFeed implements Recovery.Target {
                 deadLetters.requireOutside(stream, consumer.consumer(), consumer.filterSubjects(), settings.id());
             }
             position.follow(stream);
+            if (info == null && waitsForParent() && consumer.deliverPolicy() == DeliverPolicy.New) {
+                position.beginAfter(stream.getStreamState().getLastSequence());
+            }
             failures.setRetention(stream.getConfiguration().getRetentionPolicy());
             if (info != null) {
                 use(info);
@@ -346,7 +353,17 @@ final class ConsumerFeed implements Recovery.Target {
 
     @Override
     public boolean isWanted() {
-        return !hasEnded() && !shared.run().isPaused();
+        return !hasEnded() && !shared.run().isPaused() && !waitsForParent();
+    }
+
+    /** Whether it is for a new partition, and earlier messages of its keys may remain in another stream. */
+    boolean waitsForParent() {
+        return partition != null && !partition.order().isReadable(partition.number());
+    }
+
+    /** Whether its ordered consumer has passed on all messages up to a sequence. Blocks. */
+    boolean hasReceivedInOrder(long sequence) throws IOException, JetStreamApiException {
+        return source instanceof OrderedSource ordered && ordered.hasReceived(sequence);
     }
 
     @Override

@@ -6,11 +6,15 @@ import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamNotFoundException;
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.source.Capacity;
 import dev.natsbroker.spring.listener.jetstream.source.PullShares;
+import dev.natsbroker.spring.partition.PartitionFollower;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.partition.ReadOrder;
 import io.nats.client.Connection;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.StreamInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -31,13 +35,15 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  *
  * <p>Thread-safe. The lock guards that replacement, and is never taken under the lock of a feed.
  */
-final class Feeds implements ConsumerFeed.Run {
+final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     private static final int OPENED_AT_A_TIME = 16;
     private static final int NAMED_MAX = 12;
 
     private final JetStreamConsumption.Parts parts;
     private final ConsumerFeed.Shared shared;
     private final StreamFinder finder;
+    private final PartitionLookup server;
+    private final PartitionFollower follower;
     private final PullShares shares;
     private final Runnable onOpened;
 
@@ -71,6 +77,9 @@ final class Feeds implements ConsumerFeed.Run {
                 parts.consumer().stream(),
                 parts.streams(),
                 parts.settings().jetStreamOptions());
+        this.server = new PartitionLookup(connection, settings.jetStreamOptions());
+        this.follower = new PartitionFollower(
+                settings.id(), parts.consumer().stream(), this, server, Producers.routesOf(connection), parts.clock());
         this.shares = new PullShares(capacity);
         this.onOpened = onOpened;
         this.setUp = new SimpleAsyncTaskExecutor("nats-js-" + parts.settings().id() + "-setup-");
@@ -97,6 +106,7 @@ final class Feeds implements ConsumerFeed.Run {
             List<ConsumerFeed> partitions = all;
             Map<ConsumerFeed, RuntimeException> failures = openTogether(partitions);
             retryOrThrow(failures, failures.size() < partitions.size());
+            checkWaiting();
         }
     }
 
@@ -188,7 +198,7 @@ final class Feeds implements ConsumerFeed.Run {
         } catch (StreamNotFoundException e) {
             throw StreamFinder.missing(partition.of(), partition.number());
         }
-        if (now == null || !now.agreesWith(partition.of())) {
+        if (now == null || !now.agreesWith(partition.of()) || partition.number() == Partitioning.UNDIVIDED) {
             replaceBy(now);
             return null;
         }
@@ -223,16 +233,90 @@ final class Feeds implements ConsumerFeed.Run {
     private List<ConsumerFeed> feedsOf(Partitioning partitioning) {
         PartitionRules.check(partitioning, parts.consumer(), parts.settings());
         if (parts.settings().deadLetterSubject() != null) {
-            checkDeadLetters(
-                    partitioning.streams(),
-                    partitioning.filters(),
-                    new PartitionLookup(shared.connection(), parts.settings().jetStreamOptions()).allIfDisclosed());
+            checkDeadLetters(partitioning.streams(), partitioning.filters(), server.allIfDisclosed());
             PartitionRules.checkDeadLetterStream(partitioning, parts.consumer(), parts.settings(), finder);
         }
-        return IntStream.range(0, partitioning.count())
-                .mapToObj(number ->
-                        new ConsumerFeed(shared, new ConsumerFeed.Partition(partitioning, number, shares, setUp)))
+        if (parts.consumer().deliverPolicy() == DeliverPolicy.New) {
+            beginAddedPartitions(partitioning);
+        }
+        ReadOrder order = new ReadOrder(partitioning, server, progress());
+        return finder.partsOf(partitioning).stream()
+                .map(number -> new ConsumerFeed(
+                        shared, new ConsumerFeed.Partition(partitioning, number, order, shares, setUp)))
                 .toList();
+    }
+
+    private ReadOrder.Progress progress() {
+        if (parts.consumer().mode() != DeliveryMode.ORDERED) {
+            String consumer = Objects.requireNonNull(parts.consumer().consumer());
+            return ReadOrder.ofConsumer(shared.connection(), parts.settings().jetStreamOptions(), consumer, false);
+        }
+        return (stream, sequence) -> {
+            for (ConsumerFeed feed : all) {
+                if (feed.consumer().stream().equals(stream)) {
+                    return feed.hasReceivedInOrder(sequence);
+                }
+            }
+            return false;
+        };
+    }
+
+    void tick(long now) {
+        all.forEach(feed -> feed.tick(now));
+        if (!stopped && shared.connection().getStatus() == Connection.Status.CONNECTED) {
+            follower.tick(now);
+        }
+    }
+
+    @Override
+    public @Nullable Partitioning partitioning() {
+        ConsumerFeed.Partition first = all.get(0).partition();
+        return first == null ? null : first.of();
+    }
+
+    @Override
+    public void follow(Partitioning successor) {
+        lock.lock();
+        try {
+            if (!stopped && successor.succeeds(partitioning())) {
+                replaceBy(successor);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public List<String> waiting() {
+        return all.stream()
+                .filter(ConsumerFeed::waitsForParent)
+                .map(feed -> feed.consumer().stream())
+                .toList();
+    }
+
+    @Override
+    public void checkWaiting() {
+        List<ConsumerFeed> waiting =
+                all.stream().filter(ConsumerFeed::waitsForParent).toList();
+        // A check may also release the partition's parent, so all come before the first opening.
+        waiting.stream()
+                .map(feed -> Objects.requireNonNull(feed.partition()))
+                .forEach(each -> each.order().check(each.number()));
+        waiting.forEach(feed -> feed.recover("the earlier messages of its keys are handled"));
+    }
+
+    /** To an ordered listener that has begun, all messages of an added partition are new. */
+    private void beginAddedPartitions(Partitioning stream) {
+        for (int number = 0; number < stream.count(); number++) {
+            if (stream.history().hasParent(number)
+                    && positionIn(stream, stream.history().parentOf(number)).next() != StreamPosition.NOT_BEGUN) {
+                positionIn(stream, number).beginAfter(0);
+            }
+        }
+    }
+
+    private StreamPosition positionIn(Partitioning stream, int number) {
+        return parts.positions().apply(stream.streamOf(number));
     }
 
     @Override
@@ -267,6 +351,8 @@ final class Feeds implements ConsumerFeed.Run {
             close(feeds);
             change.run();
         } finally {
+            Stream.ofNullable(feeds.get(0).partition())
+                    .forEach(first -> first.order().reset());
             feeds.forEach(ConsumerFeed::unblock);
             recover("it replays");
         }
@@ -315,7 +401,7 @@ final class Feeds implements ConsumerFeed.Run {
             }
         }
         if (first == null || feeds.get(0).partition() == null) {
-            return first;
+            return first == null ? follower.failure() : first;
         }
         return "It cannot consume " + failed.size() + " of " + feeds.size() + " partitions ("
                 + String.join(", ", failed.subList(0, Math.min(failed.size(), NAMED_MAX)))

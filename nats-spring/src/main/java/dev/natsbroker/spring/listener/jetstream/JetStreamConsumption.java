@@ -233,14 +233,14 @@ final class JetStreamConsumption {
             if (settings.progress() || handling.isHeldUpBySchema()) {
                 handling.signalProgress(now, ackWait.dividedBy(3));
             }
-            feeds.all().forEach(feed -> feed.tick(now));
+            feeds.tick(now);
         } catch (RuntimeException e) { // an uncaught exception would stop the ticks
             log.warn("Tick of listener '{}' failed", settings.id(), e);
         }
     }
 
     boolean isConsuming() {
-        return feeds.all().stream().allMatch(ConsumerFeed::isOpen) && lastFailure() == null;
+        return feeds.all().stream().allMatch(feed -> feed.isOpen() || feed.waitsForParent()) && lastFailure() == null;
     }
 
     @Nullable

@@ -59,7 +59,10 @@ final class PartitionCheck {
     @Nullable
     WrongPartitionException objectionTo(Message message) {
         String key = stream.keyOf(message.getSubject(), stream.keyName() == null ? message.getHeaders() : null);
-        if (key == null || stream.partitionOf(key) == number || isRedriven(message) || isGarbled(key, message)) {
+        if (key == null
+                || stream.history().isOrWasIn(stream.partitionOf(key), number)
+                || isRedriven(message)
+                || isGarbled(key, message)) {
             return null;
         }
         String partition = stream.streamOf(number);

@@ -7,6 +7,7 @@ import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamNotFoundException;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.PartitionRoutes;
+import dev.natsbroker.spring.partition.PartitionState;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.topology.PartitionProvisioning;
 import dev.natsbroker.spring.topology.Provision;
@@ -17,6 +18,7 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out what the name of a listener's stream stands for, and creates a declared stream that is missing. Stateless; calls block. */
@@ -60,16 +62,30 @@ final class StreamFinder {
     private Found findOrCreate() {
         StreamInfo existing = streams.find(name);
         if (existing != null) {
-            return new Found(existing, null);
+            return plainOrSuccessor(existing);
         }
         StreamConfiguration declared = definitions.find(name);
         if (declared == null) {
             return new Found(null, undeclared());
         }
         Partitioning wanted = Partitioning.declaredBy(declared);
-        return wanted == null
-                ? new Found(streams.provision(declared), null)
-                : new Found(null, provision(declared, wanted));
+        return wanted == null ? provisionPlain(declared) : new Found(null, provision(declared, wanted));
+    }
+
+    private Found plainOrSuccessor(StreamInfo existing) {
+        Partitioning successor = PartitionState.RETIRED.holdsFor(existing) ? lookUp() : null;
+        return new Found(successor == null ? existing : null, successor);
+    }
+
+    private Found provisionPlain(StreamConfiguration declared) {
+        StreamInfo plain =
+                new PartitionProvisioning(connection, options, Provision.CREATE).provisionUndivided(declared);
+        return new Found(plain, plain == null ? undeclared() : null);
+    }
+
+    /** See {@link PartitionLookup#partsOf}. */
+    List<Integer> partsOf(Partitioning partitioning) {
+        return new PartitionProvisioning(connection, options, Provision.NONE).partsOf(partitioning);
     }
 
     private Partitioning undeclared() {
@@ -91,7 +107,7 @@ final class StreamFinder {
             new PartitionProvisioning(connection, options, Provision.CREATE).provision(declared, wanted);
             return wanted;
         }
-        if (!wanted.agreesWith(existing)) {
+        if (!existing.serves(wanted)) {
             throw new IllegalArgumentException(wanted.describeConflictWith(existing));
         }
         return existing;
@@ -116,8 +132,11 @@ final class StreamFinder {
     @Nullable
     StreamInfo findPartition(Partitioning partitioning, int number) {
         StreamInfo existing = streams.find(partitioning.streamOf(number));
+        if (number == Partitioning.UNDIVIDED) {
+            return PartitionState.RETIRED.holdsFor(existing) ? existing : null;
+        }
         Partitioning stated = existing == null ? null : Partitioning.in(existing.getConfiguration());
-        return stated != null && partitioning.agreesWith(stated) ? existing : null;
+        return stated != null && (partitioning.serves(stated) || stated.succeeds(partitioning)) ? existing : null;
     }
 
     /** Whether a stream has this subject; null if the server does not tell. */

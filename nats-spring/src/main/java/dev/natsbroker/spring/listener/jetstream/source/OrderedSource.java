@@ -5,6 +5,7 @@ import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamPosition;
+import dev.natsbroker.spring.partition.ReadOrder;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -48,6 +49,7 @@ public final class OrderedSource implements MessageSource {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable PullSource pulls;
     private volatile boolean hasGap;
+    private volatile long passedOn;
 
     /**
      * Creates a source.
@@ -68,6 +70,19 @@ public final class OrderedSource implements MessageSource {
     /** The name of its consumer. */
     public String name() {
         return name;
+    }
+
+    /** Whether all messages up to a sequence have gone to the sink. Blocks. */
+    public boolean hasReceived(long sequence) throws IOException, JetStreamApiException {
+        if (position.next() > sequence) {
+            return true;
+        }
+        ConsumerInfo info = connection.jetStreamManagement(context.options()).getConsumerInfo(stream, name);
+        return ReadOrder.isFromLeader(info.getClusterInfo())
+                && info.getNumPending() == 0
+                && info.getDelivered().getConsumerSequence() == passedOn
+                && !hasGap
+                && !closed.get();
     }
 
     @Override
@@ -185,6 +200,7 @@ public final class OrderedSource implements MessageSource {
                     hasGap = true;
                 }
             }
+            passedOn = deliveries;
             return !hasGap;
         }
 
