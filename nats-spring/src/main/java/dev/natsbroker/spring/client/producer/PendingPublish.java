@@ -112,11 +112,6 @@ final class PendingPublish {
         queue = joined;
     }
 
-    @Nullable
-    ProducerSession session() {
-        return queue == null ? null : queue.session();
-    }
-
     /** Null unless it is ordered and has no session. */
     @Nullable
     Destination destination() {
@@ -170,9 +165,7 @@ final class PendingPublish {
 
     /** Whether a stream would recognize a further attempt. */
     boolean isRepeatable() {
-        return session() != null
-                || addedId != null
-                || (message().hasId() && !message().isOfBatch());
+        return queue != null && queue.protocol().isRepeatable(this);
     }
 
     /**

@@ -39,7 +39,8 @@ final class PlainQueues {
 
     private final PublishQueue.Port port;
     private final Sessions sessions;
-    private final StreamQueue shared = new StreamQueue(null);
+    private final PublishProtocol protocol;
+    private final StreamQueue shared;
     private final Map<Destination.Group, StreamQueue> sorted = new LinkedHashMap<>();
     private final Map<KeyChain, PendingPublish> lastSortedOfKey = new HashMap<>();
     private final Set<StreamQueue> single = new LinkedHashSet<>();
@@ -48,9 +49,11 @@ final class PlainQueues {
     private long lastStored;
     private int lookups;
 
-    PlainQueues(PublishQueue.Port port, Sessions sessions) {
+    PlainQueues(PublishQueue.Port port, Sessions sessions, PublishProtocol protocol) {
         this.sessions = sessions;
         this.port = port;
+        this.protocol = protocol;
+        this.shared = new StreamQueue(protocol);
     }
 
     StreamQueue shared() {
@@ -79,7 +82,7 @@ final class PlainQueues {
             publish.destination(destination);
             shared.add(publish);
         } else {
-            StreamQueue own = new StreamQueue(null);
+            StreamQueue own = new StreamQueue(protocol);
             single.add(own);
             own.add(publish);
         }
@@ -168,7 +171,7 @@ final class PlainQueues {
                         || (group.isStream() && destinationOf(before).group().isStream())
                 ? null
                 : before.queue();
-        StreamQueue queue = sorted.computeIfAbsent(group, any -> ofKey == null ? new StreamQueue(null) : ofKey);
+        StreamQueue queue = sorted.computeIfAbsent(group, any -> ofKey == null ? new StreamQueue(protocol) : ofKey);
         return ofKey == null || ofKey == queue ? queue : null;
     }
 

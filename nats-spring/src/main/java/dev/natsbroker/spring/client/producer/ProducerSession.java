@@ -5,6 +5,7 @@ import dev.natsbroker.spring.client.wire.Stamp;
 import io.nats.client.api.PublishAck;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ final class ProducerSession {
     private final String stream;
     private final @Nullable String domain;
     private final PendingPublishes numbered = new PendingPublishes();
-    private final StreamQueue queue = new StreamQueue(this);
+    private final StreamQueue queue;
     private List<String> subjects;
     /** The message that has opened the session had number 1. */
     private long lastNumber = 1;
@@ -26,13 +27,20 @@ final class ProducerSession {
     private boolean isEnding;
     private boolean isLookingUp;
 
-    ProducerSession(long name, SipHash key, PublishAck opening, List<String> subjects, long now) {
+    ProducerSession(
+            long name,
+            SipHash key,
+            PublishAck opening,
+            List<String> subjects,
+            Function<ProducerSession, PublishProtocol> protocol,
+            long now) {
         this.name = name;
         this.key = key;
         this.stream = opening.getStream();
         this.domain = opening.getDomain();
         this.subjects = subjects;
         this.lastUsed = now;
+        this.queue = new StreamQueue(protocol.apply(this));
     }
 
     long name() {

@@ -17,7 +17,7 @@ final class PublishLedger {
     static final long BYTES_MAX = 64L << 20;
 
     private final PublishQueue.Port port;
-    private final PlainQueues plain;
+    private final Runnable onEmpty;
     private final PendingPublishes byOrder = new PendingPublishes();
     /** The messages that ask for a session, by its name. */
     private final Map<Long, PendingPublish> openings = new HashMap<>();
@@ -28,10 +28,10 @@ final class PublishLedger {
     /** No pending publish times out before this. */
     private long firstDeadline;
 
-    PublishLedger(PublishQueue.Port port, PlainQueues plain, KeyChains chains) {
+    PublishLedger(PublishQueue.Port port, KeyChains chains, Runnable onEmpty) {
         this.chains = chains;
         this.port = port;
-        this.plain = plain;
+        this.onEmpty = onEmpty;
     }
 
     int size() {
@@ -126,13 +126,8 @@ final class PublishLedger {
             return;
         }
         closeOpening(publish);
-        ProducerSession session = queue.session();
         queue.remove(publish, now);
-        if (session == null) {
-            plain.removed(publish, queue);
-        } else {
-            session.forget(publish);
-        }
+        queue.protocol().removed(publish, queue);
     }
 
     void closeOpening(PendingPublish publish) {
@@ -152,7 +147,7 @@ final class PublishLedger {
         byOrder.remove(publish.order());
         bytes -= publish.message().size();
         if (byOrder.isEmpty()) {
-            plain.forgetStored();
+            onEmpty.run();
         }
         KeyChain chain = publish.chain();
         port.ended(publish, chain == null ? outcome : chains.ended(chain, publish, outcome, now));

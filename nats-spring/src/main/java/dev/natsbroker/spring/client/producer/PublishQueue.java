@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when each publish is sent, sent again or given up, so that a stream stores it once, and in the order of the calls. It has no thread,
@@ -60,6 +59,7 @@ final class PublishQueue {
 
     private final Port port;
     private final Sessions sessions = new Sessions();
+    private final IdProtocol ids;
     private final PlainQueues plain;
     private final PublishLedger ledger;
     private final Patience patience;
@@ -69,11 +69,16 @@ final class PublishQueue {
 
     PublishQueue(Port port, SipHash ownKey) {
         this.port = port;
-        this.plain = new PlainQueues(port, sessions);
-        this.ledger = new PublishLedger(port, plain, new KeyChains(port, sessions));
+        this.ledger = new PublishLedger(port, new KeyChains(port, sessions), this::forgetStored);
         this.patience = new Patience(port, sessions);
-        this.attempts = new Attempts(port, ledger, sessions, plain, ownKey);
-        this.answers = new Answers(port, ledger, sessions, plain, patience, ownKey);
+        this.attempts = new Attempts(port, ledger);
+        this.ids = new IdProtocol(port, ledger, sessions, attempts, ownKey);
+        this.plain = ids.queues();
+        this.answers = new Answers(ledger, ids, patience);
+    }
+
+    private void forgetStored() {
+        plain.forgetStored();
     }
 
     PublishLedger ledger() {
@@ -85,8 +90,7 @@ final class PublishQueue {
         if (ledger.hasRoomFor(message, messagesMax, PublishLedger.BYTES_MAX)) {
             return true;
         }
-        ProducerSession session = sessionFor(message, now);
-        if (session != null ? session.queue().isInTrouble() : plain.mayBeInTrouble(message.subject())) {
+        if (ids.protocolFor(message, now).mayBeRetrying(message.subject())) {
             return false;
         }
         int waiting = queues().stream()
@@ -100,40 +104,22 @@ final class PublishQueue {
 
     /** Whether the message would have to wait until a stream has answered the request for a session. */
     boolean wouldWaitForSession(StreamMessage message, long now) {
-        PendingPublish first = plain.shared().first();
-        if (first == null || plain.needsSorting() || !port.isConnected() || sessionFor(message, now) != null) {
-            return false;
-        }
-        return first.isOpening() || attempts.wouldOpen(message, now);
+        return !plain.shared().isEmpty() && ids.protocolFor(message, now).wouldWaitForSession(message, now);
     }
 
     /** Whether the message could be sent before the earlier ones of its chain are acknowledged. */
-    @SuppressWarnings("ReferenceEquality")
     boolean canFollow(KeyChain chain, StreamMessage message, long now) {
         PendingPublish last = chain.last();
-        return last == null || (last.session() != null && last.session() == sessionFor(message, now));
-    }
-
-    private @Nullable ProducerSession sessionFor(StreamMessage message, long now) {
-        return message.isOfBatch() ? null : sessions.forSubject(message.subject(), now);
+        return last == null || ids.protocolFor(message, now).keepsOrderBehind(last);
     }
 
     void add(PendingPublish publish, long now) {
         if (ledger.chains().isBehindFailure(publish, now)) {
             ledger.end(publish, PublishFailure.BEHIND_FAILURE, now);
         } else {
-            sendDue(enqueue(publish, now), now);
+            ids.protocolFor(publish.message(), now).add(publish);
+            sendDue(Objects.requireNonNull(publish.queue()), now);
         }
-    }
-
-    private StreamQueue enqueue(PendingPublish publish, long now) {
-        ProducerSession session = sessionFor(publish.message(), now);
-        if (session == null) {
-            plain.add(publish);
-        } else {
-            session.queue().add(publish);
-        }
-        return Objects.requireNonNull(publish.queue());
     }
 
     void answered(Stamp stamp, Reply reply, long now) {
@@ -207,7 +193,7 @@ final class PublishQueue {
             if (!wasQuick) {
                 queue.waitAnew(now);
             } else if (queue.isSilent(now)) {
-                answers.silent(queue, now);
+                queue.silent(now);
             }
         }
     }
@@ -235,34 +221,8 @@ final class PublishQueue {
         }
     }
 
-    private void sendDue(StreamQueue queue, long now) {
-        ProducerSession session = queue.session();
-        if (session != null && session.isEnding() && !queue.hasUnderWay()) {
-            dissolve(session, now);
-        } else if (session != null) {
-            attempts.sendDue(queue, now);
-            return;
-        }
-        if (plain.needsSorting()) {
-            plain.sort(now).forEach(sorted -> attempts.sendDue(sorted, now));
-        }
-        attempts.sendDue(queue, now);
-        attempts.sendDue(plain.shared(), now);
-    }
-
-    /** The messages of an ended session start over. One in doubt cannot, because nothing would recognize it. */
-    private void dissolve(ProducerSession session, long now) {
-        sessions.remove(session);
-        for (PendingPublish publish : session.queue().toList()) {
-            PublishFailure doubt = publish.doubt();
-            if (doubt != null && !publish.message().hasId()) {
-                ledger.end(publish, doubt, now);
-            } else {
-                ledger.dequeue(publish, now);
-                publish.startOver();
-                plain.add(publish);
-            }
-        }
+    private static void sendDue(StreamQueue queue, long now) {
+        queue.protocol().sendDue(queue, now);
     }
 
     /** The first publish of each queue whose stream does not answer. */

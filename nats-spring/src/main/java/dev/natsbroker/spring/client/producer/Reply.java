@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,12 +83,12 @@ record Reply(PublishOutcome outcome, JsonValue fields, boolean isOrdered) {
 
     /** The session that the stream offers in the acknowledgement of an opening message, if it does. */
     @Nullable
-    ProducerSession session(long name, PublishAck ack, long now) {
+    ProducerSession session(long name, PublishAck ack, Function<ProducerSession, PublishProtocol> protocol, long now) {
         JsonValue offer = JsonValueUtils.readObject(fields, PRODUCER);
         SipHash key = SipHash.parse(JsonValueUtils.readString(offer, "key"));
         return key == null || !isOrdered()
                 ? null
-                : new ProducerSession(name, key, ack, JsonValueUtils.readStringList(offer, "subjects"), now);
+                : new ProducerSession(name, key, ack, JsonValueUtils.readStringList(offer, "subjects"), protocol, now);
     }
 
     /** The acknowledgement of a duplicate, as the original has had it. */

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,7 @@ final class StreamQueue {
         STALLED
     }
 
-    private final @Nullable ProducerSession session;
-    /** Without a session only the producer can keep a key's messages in order, by sending one at a time. */
+    private final PublishProtocol protocol;
     private final Set<KeyChain> chainsUnderWay = new HashSet<>();
 
     private State state = State.FLOWING;
@@ -47,7 +45,7 @@ final class StreamQueue {
     private int size;
     private int underWay;
     private int window = Integer.MAX_VALUE;
-    private long lastNumberSent;
+
     private long resumeAt;
     private long lastRefusedAt;
     /** Null while the stream answers. */
@@ -56,13 +54,12 @@ final class StreamQueue {
     private long waitingSince;
     private int silences;
 
-    StreamQueue(@Nullable ProducerSession session) {
-        this.session = session;
+    StreamQueue(PublishProtocol protocol) {
+        this.protocol = protocol;
     }
 
-    @Nullable
-    ProducerSession session() {
-        return session;
+    PublishProtocol protocol() {
+        return protocol;
     }
 
     @Nullable
@@ -150,31 +147,15 @@ final class StreamQueue {
     @Nullable
     PendingPublish due(long now) {
         if (state == State.STALLED) {
-            if (now - resumeAt < 0 || (underWay > 0 && awaitsAnswers(now))) {
+            if (now - resumeAt < 0 || (underWay > 0 && protocol.awaitsAnswers(now - lastRefusedAt))) {
                 return null;
             }
             goBack();
         }
         PendingPublish next = unsent;
-        return next != null && underWay < window && (next.previous == null || mayFollow(next)) ? next : null;
-    }
-
-    /**
-     * Without a session, only the answers can tell whether a later message has been stored. With one they merely spare a message the doubt, so
-     * they are awaited only while they keep coming.
-     */
-    private boolean awaitsAnswers(long now) {
-        return session == null || now - lastRefusedAt < Retries.PAUSE.toNanos();
-    }
-
-    private boolean mayFollow(PendingPublish next) {
-        PendingPublish oldest = Objects.requireNonNull(first);
-        if (session == null) {
-            return !oldest.isOpening() && !chainsUnderWay.contains(next.chain());
-        }
-        // A stream passes over a number that was given up only for a message that has no pending predecessor.
-        long number = session.numberOf(next);
-        return number == lastNumberSent + 1 && number - session.numberOf(oldest) < Stamp.BEHIND_LIMIT;
+        return next != null && underWay < window && (next.previous == null || protocol.mayFollow(next, this))
+                ? next
+                : null;
     }
 
     private void goBack() {
@@ -188,13 +169,21 @@ final class StreamQueue {
         publish.sent(stamp);
         underWay++;
         unsent = publish.next;
-        lastNumberSent = stamp.number();
+
         if (publish.previous == null) {
             waitingSince = now;
         }
-        if (session == null && publish.chain() != null) {
+    }
+
+    /** Notes the key of a message that is about to be sent, until that attempt ends. */
+    void holdKeyOf(PendingPublish publish) {
+        if (publish.chain() != null) {
             chainsUnderWay.add(publish.chain());
         }
+    }
+
+    boolean holdsKeyOf(PendingPublish publish) {
+        return chainsUnderWay.contains(publish.chain());
     }
 
     /** The stream has decided on a message, so it is available. */
@@ -271,6 +260,7 @@ final class StreamQueue {
         silences++;
         stopWaiting();
         pause(now);
+        protocol.unanswered();
     }
 
     /** Starts to count the silence again, because the messages may only now have reached the server. */
