@@ -44,10 +44,10 @@ public final class PublishFailures {
         }
         Exception detail = failure.detail();
         Duration timeout = message.timeouts().total();
-        boolean isInDoubt = failure.verdict() == Verdict.UNKNOWN;
+        boolean isOutcomeUnknown = failure.verdict() == Verdict.UNKNOWN;
         return switch (failure.cause()) {
             case ERROR ->
-                isInDoubt
+                isOutcomeUnknown
                         ? new JetStreamException(
                                 what + storedOrNot(true) + ": " + failure.why(), failure.errorCode(), detail)
                         : JetStreamFailures.refused(what, (JetStreamApiException) Objects.requireNonNull(detail));
@@ -68,19 +68,20 @@ public final class PublishFailures {
                         what + " was not sent within " + timeout.toMillis() + " ms: " + failure.why(), null);
             case INTERRUPTED ->
                 new NatsTimeoutException(
-                        what + storedOrNot(isInDoubt) + ": " + failure.why(), new InterruptedException());
+                        what + storedOrNot(isOutcomeUnknown) + ": " + failure.why(), new InterruptedException());
             case CONNECTION ->
                 detail instanceof IllegalStateException state
                         ? Requests.notSent(producer.connection(), subject, state)
-                        : new NatsConnectionException(what + storedOrNot(isInDoubt) + ": " + failure.why(), null);
+                        : new NatsConnectionException(
+                                what + storedOrNot(isOutcomeUnknown) + ": " + failure.why(), null);
             case INVALID -> (RuntimeException) Objects.requireNonNull(detail);
             case OVERTAKEN ->
                 new JetStreamException(
-                        what + storedOrNot(isInDoubt) + ": " + failure.why()
+                        what + storedOrNot(isOutcomeUnknown) + ": " + failure.why()
                                 + ". It is not sent again, since a later message has been stored;"
                                 + " publish it again if their order does not matter",
                         failure.errorCode(),
-                        detail != null || isInDoubt ? detail : Requests.noResponders(subject, null));
+                        detail != null || isOutcomeUnknown ? detail : Requests.noResponders(subject, null));
             case BEHIND_FAILURE ->
                 new JetStreamException(
                         what + " was not stored: " + failure.why() + remedyFor(failure.pause()), 0, null);
@@ -92,8 +93,8 @@ public final class PublishFailures {
                 + " publish both again, in their order";
     }
 
-    private static String storedOrNot(boolean isInDoubt) {
-        return isInDoubt ? " may or may not have been stored" : " was not stored";
+    private static String storedOrNot(boolean isOutcomeUnknown) {
+        return isOutcomeUnknown ? " may or may not have been stored" : " was not stored";
     }
 
     private static JetStreamException noStream(String what, String subject, Producer producer) {

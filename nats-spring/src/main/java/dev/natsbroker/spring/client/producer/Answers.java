@@ -12,12 +12,12 @@ import java.util.Set;
 final class Answers {
     private final PublishLedger ledger;
     private final IdProtocol ids;
-    private final Patience patience;
+    private final RetryLimits limits;
 
-    Answers(PublishLedger ledger, IdProtocol ids, Patience patience) {
+    Answers(PublishLedger ledger, IdProtocol ids, RetryLimits limits) {
         this.ledger = ledger;
         this.ids = ids;
-        this.patience = patience;
+        this.limits = limits;
     }
 
     /** Returns the queues that may now have something to send. */
@@ -63,18 +63,18 @@ final class Answers {
     /** Takes anything but an acknowledgement as the answer to the last attempt. */
     void failed(PendingPublish publish, PublishOutcome answer, long now) {
         StreamQueue queue = Objects.requireNonNull(publish.queue());
-        boolean wasUnderWay = publish.isUnderWay();
+        boolean wasInFlight = publish.isInFlight();
         queue.endAttempt(publish);
         if (!(answer instanceof PublishFailure failure)) {
             ledger.end(publish, publish.message().isOfBatch() ? answer : PublishFailure.NOT_A_STREAM, now);
             return;
         }
-        if (queue.protocol().handles(failure, publish, wasUnderWay, now)) {
+        if (queue.protocol().handles(failure, publish, wasInFlight, now)) {
             return;
         }
-        if (failure.isOutage()) {
+        if (failure.isRetriable()) {
             publish.refused(failure);
-            if (wasUnderWay) {
+            if (wasInFlight) {
                 unavailable(publish, queue, failure, now);
             }
         } else {
@@ -104,13 +104,13 @@ final class Answers {
         for (PendingPublish each : queue.toList()) {
             PublishFailure own = each.refusal();
             boolean isConcerned = own != null || each.subject().equals(publish.subject());
-            if (isConcerned && patience.endsWith(refusal, each, now) && !each.isUnderWay()) {
+            if (isConcerned && limits.isLastRefusal(refusal, each, now) && !each.isInFlight()) {
                 boolean isUnsent = own == null && refusal.verdict() == Verdict.UNKNOWN;
                 ledger.giveUp(
                         each,
                         isUnsent ? PublishFailure.notSent(refusal.why()) : Objects.requireNonNullElse(own, refusal),
                         now);
-            } else if (each.isInDoubt() && !each.isUnderWay() && !each.isRepeatable()) {
+            } else if (each.isOutcomeUnknown() && !each.isInFlight() && !each.isRepeatable()) {
                 ledger.giveUp(each, refusal, now);
             }
         }

@@ -35,11 +35,11 @@ final class Attempts {
         if (now - publish.call().deadline() >= 0) {
             return timeoutOf(publish);
         }
-        return publish.isRepeatable() ? null : publish.doubt();
+        return publish.isRepeatable() ? null : publish.unknownOutcome();
     }
 
     PublishFailure timeoutOf(PendingPublish publish) {
-        if (PublishFailure.NO_ANSWER.equals(publish.doubt())) {
+        if (PublishFailure.NO_ANSWER.equals(publish.unknownOutcome())) {
             return PublishFailure.timedOut(publish.message().timeouts().total());
         }
         PublishFailure refusal = publish.refusal();

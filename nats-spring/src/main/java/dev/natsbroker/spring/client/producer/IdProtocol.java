@@ -61,7 +61,7 @@ final class IdProtocol implements PublishProtocol {
 
     @Override
     public boolean mayBeRetrying(String subject) {
-        return plain.mayBeInTrouble(subject);
+        return plain.mayBeRetrying(subject);
     }
 
     @Override
@@ -119,7 +119,8 @@ final class IdProtocol implements PublishProtocol {
         if (place == PlainQueues.Place.OVERTAKEN && canProbe(publish)) {
             publish.becomeProbe();
         } else if (place == PlainQueues.Place.OVERTAKEN) {
-            PublishFailure last = Objects.requireNonNullElseGet(publish.doubt(), () -> attempts.timeoutOf(publish));
+            PublishFailure last =
+                    Objects.requireNonNullElseGet(publish.unknownOutcome(), () -> attempts.timeoutOf(publish));
             ledger.end(publish, last.verdict() == Verdict.REFUSED ? last : last.overtaken(), now);
             return true;
         }
@@ -141,7 +142,7 @@ final class IdProtocol implements PublishProtocol {
 
     /** A cluster of nats-server blocks the id of a refused probe for the duplicate window, and the application may want to use its own again. */
     private boolean canProbe(PendingPublish publish) {
-        return publish.isInDoubt()
+        return publish.isOutcomeUnknown()
                 && (publish.addedId() != null || !port.isClustered())
                 && (long) publish.message().size() + PROBE_HEADERS <= port.maxPayload();
     }
@@ -164,7 +165,7 @@ final class IdProtocol implements PublishProtocol {
         long name = ownKey.of(publish.order(), -1) & Stamp.MASK;
         int flags = Stamp.OPEN
                 | Stamp.STRICT
-                | (publish.isInDoubt() ? Stamp.REPEAT : 0)
+                | (publish.isOutcomeUnknown() ? Stamp.REPEAT : 0)
                 | (publish.addedId() != null ? Stamp.FALLBACK_ID : 0);
         ledger.opens(name, publish);
         return Stamp.signed(name, 1, 0, flags, publish.nextAttempt(), ownKey);
@@ -187,7 +188,7 @@ final class IdProtocol implements PublishProtocol {
                 .filter(each ->
                         !each.message().isOfBatch() && SubjectMatcher.anyMatches(offered.subjects(), each.subject()))
                 .toList();
-        if (waiting.stream().anyMatch(PendingPublish::isInDoubt)) {
+        if (waiting.stream().anyMatch(PendingPublish::isOutcomeUnknown)) {
             if (opening.isOrdered()) {
                 sessions.declined(opening.subject(), now);
             }
@@ -231,7 +232,7 @@ final class IdProtocol implements PublishProtocol {
     @Override
     public void stored(PendingPublish publish, PublishAck ack, Reply reply, long now) {
         plain.stored(publish, ack);
-        if (!reply.isOrdered() && !ack.isDuplicate() && publish.wasSentInDoubt()) {
+        if (!reply.isOrdered() && !ack.isDuplicate() && publish.isEarlierOutcomeUnknown()) {
             port.storedRepeat(ack, Duration.ofNanos(now - publish.call().calledAt()));
         }
     }
@@ -240,7 +241,7 @@ final class IdProtocol implements PublishProtocol {
     public boolean handles(PublishFailure error, PendingPublish publish, boolean wasInFlight, long now) {
         // Only an earlier probe can be "in process".
         boolean endsProbe =
-                publish.isProbe() && (!error.isOutage() || error.errorCode() == ErrorCodes.DUPLICATE_IN_PROCESS);
+                publish.isProbe() && (!error.isRetriable() || error.errorCode() == ErrorCodes.DUPLICATE_IN_PROCESS);
         if (endsProbe) {
             Objects.requireNonNull(publish.queue()).answered();
             ledger.end(publish, failureAfterProbe(publish, error), now);
@@ -248,7 +249,7 @@ final class IdProtocol implements PublishProtocol {
         return endsProbe;
     }
 
-    /** The stream lacks the message. An overtaken one stays in doubt, since the stream may have forgotten its id. */
+    /** The stream lacks the message. The outcome of an overtaken one stays unknown, since the stream may have forgotten its id. */
     private static PublishFailure failureAfterProbe(PendingPublish publish, PublishFailure answer) {
         PublishFailure refusal = publish.refusal();
         if (refusal != null && refusal.isUnmetExpectation() && answer.errorCode() == ErrorCodes.WRONG_LAST_MESSAGE_ID) {
@@ -259,7 +260,9 @@ final class IdProtocol implements PublishProtocol {
 
     @Override
     public boolean refused(PendingPublish publish, PublishFailure refusal) {
-        if (refusal.errorCode() == ErrorCodes.MESSAGE_TOO_LARGE && publish.addedId() != null && !publish.isInDoubt()) {
+        if (refusal.errorCode() == ErrorCodes.MESSAGE_TOO_LARGE
+                && publish.addedId() != null
+                && !publish.isOutcomeUnknown()) {
             ledger.closeOpening(publish);
             publish.doWithoutId();
             return true;

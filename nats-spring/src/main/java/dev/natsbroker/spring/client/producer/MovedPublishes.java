@@ -96,12 +96,12 @@ final class MovedPublishes {
             if (publish.queue() == null || !concerns(publish) || !stream.succeeds(publish.partitioning())) {
                 continue;
             }
-            if (publish.isInDoubt() && !publish.isRepeatable()) {
+            if (publish.isOutcomeUnknown() && !publish.isRepeatable()) {
                 ledger.giveUp(publish, PublishFailure.NO_ANSWER, now);
             } else {
                 byOrder.put(
                         publish.order(),
-                        new Held(publish, publish.isInDoubt() ? aboutAttempts(publish) : aboutId(publish)));
+                        new Held(publish, publish.isOutcomeUnknown() ? aboutAttempts(publish) : aboutId(publish)));
                 ledger.dequeue(publish, now);
             }
         }
@@ -181,7 +181,7 @@ final class MovedPublishes {
         if (NOT_STORED.contains(refusal.errorCode())) {
             held.publish.notStored();
             stopAsking(held);
-        } else if (refusal.errorCode() != 0 && !refusal.isOutage()) {
+        } else if (refusal.errorCode() != 0 && !refusal.isRetriable()) {
             ledger.giveUp(held.publish, refusal, now);
         }
     }
@@ -209,7 +209,7 @@ final class MovedPublishes {
         Question question = held.question;
         return question != null
                 && ledger.isPending(held.publish)
-                && !(isRetiredDeleted && question.place == Partitioning.UNDIVIDED && !held.publish.isInDoubt());
+                && !(isRetiredDeleted && question.place == Partitioning.UNDIVIDED && !held.publish.isOutcomeUnknown());
     }
 
     private void probeIfDue(Held held, long now) {
@@ -239,7 +239,7 @@ final class MovedPublishes {
 
     private void release(PendingPublish publish, long now) {
         StreamMessage given = publish.call().message();
-        String id = publish.isInDoubt() ? publish.addedId() : null;
+        String id = publish.isOutcomeUnknown() ? publish.addedId() : null;
         Headers headers =
                 id == null ? given.headers() : new Headers(given.headers()).put(NatsJetStreamConstants.MSG_ID_HDR, id);
         try {

@@ -33,11 +33,11 @@ final class PendingPublish {
     private boolean mayHaveAddedId = true;
     private boolean isProbe;
     private int attempts;
-    private boolean isUnderWay;
+    private boolean isInFlight;
     /** Whether the last attempt was given up without an answer, which may still come. */
     private boolean isUnanswered;
     /** Why an earlier attempt may have been stored. */
-    private @Nullable PublishFailure doubt;
+    private @Nullable PublishFailure unknownOutcome;
 
     private @Nullable PublishFailure refusal;
     private int refusals;
@@ -189,53 +189,53 @@ final class PendingPublish {
     }
 
     void sent(Stamp sent) {
-        doubt = doubt();
+        unknownOutcome = unknownOutcome();
         isUnanswered = false;
-        isUnderWay = true;
+        isInFlight = true;
         stamp = sent;
         attempts++;
     }
 
-    boolean isUnderWay() {
-        return isUnderWay;
+    boolean isInFlight() {
+        return isInFlight;
     }
 
     /** Ends the wait for an answer to the last attempt. */
     void unanswered() {
-        isUnanswered |= isUnderWay;
-        isUnderWay = false;
+        isUnanswered |= isInFlight;
+        isInFlight = false;
     }
 
     /** Takes an answer to the last attempt that is no acknowledgement. */
     void refused(PublishFailure answer) {
-        isUnderWay = false;
+        isInFlight = false;
         isUnanswered = false;
         if (answer.verdict() == Verdict.UNKNOWN) {
-            doubt = answer;
+            unknownOutcome = answer;
         }
         refusal = answer;
     }
 
     /** Takes a stream's word that it has stored none of the attempts. */
     void notStored() {
-        isUnderWay = false;
+        isInFlight = false;
         isUnanswered = false;
-        doubt = null;
+        unknownOutcome = null;
     }
 
     /** Whether an attempt before the last may have been stored. */
-    boolean wasSentInDoubt() {
-        return doubt != null;
+    boolean isEarlierOutcomeUnknown() {
+        return unknownOutcome != null;
     }
 
-    boolean isInDoubt() {
-        return doubt() != null;
+    boolean isOutcomeUnknown() {
+        return unknownOutcome() != null;
     }
 
     /** Why it may have been stored; null if it certainly was not. */
     @Nullable
-    PublishFailure doubt() {
-        return doubt == null && (isUnderWay || isUnanswered) ? PublishFailure.NO_ANSWER : doubt;
+    PublishFailure unknownOutcome() {
+        return unknownOutcome == null && (isInFlight || isUnanswered) ? PublishFailure.NO_ANSWER : unknownOutcome;
     }
 
     /** The last answer that was a refusal. */
@@ -246,7 +246,7 @@ final class PendingPublish {
 
     /** The failure to report if it is given up for {@code reason}: after an attempt with an unknown outcome, "not stored" may be untrue. */
     PublishFailure failure(PublishFailure reason) {
-        PublishFailure unknown = doubt();
+        PublishFailure unknown = unknownOutcome();
         return unknown == null || reason.verdict() == Verdict.UNKNOWN ? reason : unknown.andThen(reason);
     }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The queues of the messages that have no {@link ProducerSession}. Their streams store whatever arrives, so the producer alone keeps the order.
  *
- * <p>Any two of these messages may be for one stream, and so they share a queue. When that is in trouble, their streams are looked up, and they
+ * <p>Any two of these messages may be for one stream, and so they share a queue. When that is retrying, their streams are looked up, and they
  * are sorted into a queue for each, so that only the messages of the unavailable stream wait. Once those queues are empty, the shared one sends
  * again. A message that needs no order has a queue to itself. Owned by a {@link PublishQueue}.
  */
@@ -112,22 +112,22 @@ final class PlainQueues {
 
     /** Whether the shared queue's messages wait for an unavailable stream, which may not be theirs. */
     boolean needsSorting() {
-        return !shared.isEmpty() && (shared.isInTrouble() || !sorted.isEmpty());
+        return !shared.isEmpty() && (shared.isRetrying() || !sorted.isEmpty());
     }
 
     /** Whether the subject's messages may wait for an unavailable stream. Without a lookup, only its first token tells. */
-    boolean mayBeInTrouble(String subject) {
-        if (shared.isInTrouble()) {
+    boolean mayBeRetrying(String subject) {
+        if (shared.isRetrying()) {
             return true;
         }
         Destination destination = destinations.get(subject);
         if (destination != null && destination.isResolved()) {
             StreamQueue queue = sorted.get(destination.group());
-            return queue != null && queue.isInTrouble();
+            return queue != null && queue.isRetrying();
         }
         String token = Sessions.firstToken(subject);
         return sorted.values().stream()
-                .filter(StreamQueue::isInTrouble)
+                .filter(StreamQueue::isRetrying)
                 .anyMatch(
                         queue -> Objects.requireNonNull(queue.first()).subject().startsWith(token));
     }
@@ -135,7 +135,7 @@ final class PlainQueues {
     /** Moves the leading messages whose streams are known out of the shared queue, and returns the queues that have got some. */
     Set<StreamQueue> sort(long now) {
         Set<StreamQueue> changed = new LinkedHashSet<>();
-        if (!needsSorting() || shared.hasUnderWay()) {
+        if (!needsSorting() || shared.hasInFlight()) {
             return changed;
         }
         for (PendingPublish next = shared.first();

@@ -45,7 +45,7 @@ import org.springframework.util.StringUtils;
  * to a stream does so here. It runs a {@link PublishQueue} with one subscription for all acknowledgements, and one timer that runs while anything
  * is pending. Thread-safe; the lock also makes the order of the calls that of the messages on the wire.
  *
- * <p>While many messages are under way, further ones are sent in packs. A pack leaves when it is full, when few messages are under way again,
+ * <p>While many messages are in flight, further ones are sent in packs. A pack leaves when it is full, when few messages are in flight again,
  * before the application uses the connection for anything else, and after it has {@linkplain #linger lingered}.
  */
 public final class Producer {
@@ -53,7 +53,7 @@ public final class Producer {
     private static final Duration LINGER = Duration.ofMillis(5);
     /** Packs then leave by themselves, and the timer would only wake threads and cut them short. */
     private static final Duration LINGER_AT_FULL_SPEED = Duration.ofMillis(20);
-    /** With this many messages under way, a further one would wait for them at the server anyway. */
+    /** With this many messages in flight, a further one would wait for them at the server anyway. */
     private static final int BUSY = 128;
     /** A caller waits for a stream's first answer, so that what it sends next in another way cannot overtake its message. */
     private static final Duration SESSION_WAIT = Duration.ofMillis(500);

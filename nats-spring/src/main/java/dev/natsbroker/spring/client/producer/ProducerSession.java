@@ -90,7 +90,7 @@ final class ProducerSession {
             numbered.add(number, publish);
         }
         lastUsed = now;
-        int flags = (publish.isInDoubt() ? Stamp.REPEAT : 0) | (publish.chain() != null ? Stamp.STRICT : 0);
+        int flags = (publish.isOutcomeUnknown() ? Stamp.REPEAT : 0) | (publish.chain() != null ? Stamp.STRICT : 0);
         return Stamp.signed(name, number, behind, flags, publish.nextAttempt(), key);
     }
 
@@ -119,7 +119,7 @@ final class ProducerSession {
         isEnding = true;
     }
 
-    /** Returns false if a lookup is under way already. */
+    /** Returns false if a lookup is in flight already. */
     boolean beginLookup() {
         boolean wasLookingUp = isLookingUp;
         isLookingUp = true;

@@ -40,7 +40,7 @@ public final class PublishCounts {
 
     void ended(PendingPublish publish, PublishOutcome outcome, NatsScheduler scheduler) {
         if (outcome instanceof PublishOutcome.Stored stored) {
-            if (stored.ack().isDuplicate() && !publish.message().isRepeat() && !publish.wasSentInDoubt()) {
+            if (stored.ack().isDuplicate() && !publish.message().isRepeat() && !publish.isEarlierOutcomeUnknown()) {
                 duplicates.incrementAndGet();
                 ofDuplicates.warn(() -> describe(publish.message(), stored.ack()), scheduler);
             }

@@ -110,7 +110,7 @@ public record PublishFailure(
     }
 
     /** Whether the stream or the connection is unavailable for the moment, so that the producer tries again by itself. */
-    boolean isOutage() {
+    boolean isRetriable() {
         return cause == Cause.NO_RESPONDERS
                 || cause == Cause.CONNECTION
                 || (detail instanceof JetStreamApiException error
@@ -122,7 +122,7 @@ public record PublishFailure(
         return errorCode() == ErrorCodes.WRONG_LAST_SEQUENCE;
     }
 
-    /** For a message in this doubt that is given up for another reason. */
+    /** For a message with this unknown outcome that is given up for another reason. */
     PublishFailure andThen(PublishFailure reason) {
         return cause == Cause.NO_ANSWER
                 ? new PublishFailure(verdict, cause, why + ", and then " + reason.why, detail, pause)

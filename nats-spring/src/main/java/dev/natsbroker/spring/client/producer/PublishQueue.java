@@ -62,7 +62,7 @@ final class PublishQueue {
     private final IdProtocol ids;
     private final PlainQueues plain;
     private final PublishLedger ledger;
-    private final Patience patience;
+    private final RetryLimits limits;
     private final Attempts attempts;
     private final Answers answers;
     private boolean isInRoundTrip;
@@ -70,11 +70,11 @@ final class PublishQueue {
     PublishQueue(Port port, SipHash ownKey) {
         this.port = port;
         this.ledger = new PublishLedger(port, new KeyChains(port, sessions), this::forgetStored);
-        this.patience = new Patience(port, sessions);
+        this.limits = new RetryLimits(port, sessions);
         this.attempts = new Attempts(port, ledger);
         this.ids = new IdProtocol(port, ledger, sessions, attempts, ownKey);
         this.plain = ids.queues();
-        this.answers = new Answers(ledger, ids, patience);
+        this.answers = new Answers(ledger, ids, limits);
     }
 
     private void forgetStored() {
@@ -94,7 +94,7 @@ final class PublishQueue {
             return false;
         }
         int waiting = queues().stream()
-                .filter(StreamQueue::isInTrouble)
+                .filter(StreamQueue::isRetrying)
                 .mapToInt(StreamQueue::size)
                 .sum();
         return waiting > 0
@@ -141,7 +141,9 @@ final class PublishQueue {
             if (publish.attempts() > 0 && publish.subject().equals(subject)) {
                 ledger.end(
                         publish,
-                        publish.wasSentInDoubt() ? publish.failure(PublishFailure.DENIED) : PublishFailure.DENIED,
+                        publish.isEarlierOutcomeUnknown()
+                                ? publish.failure(PublishFailure.DENIED)
+                                : PublishFailure.DENIED,
                         now);
             }
         }
@@ -166,7 +168,7 @@ final class PublishQueue {
     /** Fails all publishes, since their connection is closed. */
     void abandon(long now) {
         for (PendingPublish publish : ledger.toList()) {
-            Verdict verdict = publish.isInDoubt() ? Verdict.UNKNOWN : Verdict.REFUSED_FOR_NOW;
+            Verdict verdict = publish.isOutcomeUnknown() ? Verdict.UNKNOWN : Verdict.REFUSED_FOR_NOW;
             ledger.end(publish, PublishFailure.of(verdict, Cause.CONNECTION, "the connection was closed"), now);
         }
     }
@@ -202,20 +204,20 @@ final class PublishQueue {
     void resume(long now) {
         plain.sort(now);
         for (StreamQueue queue : queues()) {
-            giveUpIfFutile(queue, now);
+            giveUpWithoutStream(queue, now);
             sendDue(queue, now);
         }
     }
 
     /** A subscriber may swallow the messages of a subject without a stream, which are then not refused. Half of the room is kept for the others. */
-    private void giveUpIfFutile(StreamQueue queue, long now) {
+    private void giveUpWithoutStream(StreamQueue queue, long now) {
         PendingPublish first = queue.first();
-        if (first == null || !queue.isInTrouble() || !patience.isFutile(first)) {
+        if (first == null || !queue.isRetrying() || !limits.hasNoStream(first)) {
             return;
         }
         for (PendingPublish publish : queue.toList()) {
-            boolean isDue = patience.hasRunOut(publish, now) || (ledger.isHalfFull() && !publish.isUnderWay());
-            if (isDue && patience.isFutile(publish)) {
+            boolean isDue = limits.hasRunOut(publish, now) || (ledger.isHalfFull() && !publish.isInFlight());
+            if (isDue && limits.hasNoStream(publish)) {
                 ledger.giveUp(publish, PublishFailure.NO_RESPONDERS, now);
             }
         }
@@ -227,7 +229,7 @@ final class PublishQueue {
 
     /** The first publish of each queue whose stream does not answer. */
     Stream<PendingPublish> unanswered() {
-        return queues().stream().filter(StreamQueue::isInTrouble).flatMap(queue -> Stream.ofNullable(queue.first()));
+        return queues().stream().filter(StreamQueue::isRetrying).flatMap(queue -> Stream.ofNullable(queue.first()));
     }
 
     private List<StreamQueue> queues() {

@@ -43,7 +43,7 @@ final class SequenceProtocol implements PublishProtocol {
 
     @Override
     public boolean mayBeRetrying(String subject) {
-        return session.queue().isInTrouble();
+        return session.queue().isRetrying();
     }
 
     @Override
@@ -70,19 +70,19 @@ final class SequenceProtocol implements PublishProtocol {
     public void sendDue(StreamQueue queue, long now) {
         if (!session.isEnding()) {
             attempts.sendDue(queue, now);
-        } else if (!queue.hasUnderWay()) {
+        } else if (!queue.hasInFlight()) {
             dissolve(now);
             ids.sendDue(ids.queues().shared(), now);
         }
     }
 
-    /** The messages of an ended session start over. One in doubt cannot, because nothing would recognize it. */
+    /** The messages of an ended session start over. One with an unknown outcome cannot, because nothing would recognize it. */
     private void dissolve(long now) {
         sessions.remove(session);
         for (PendingPublish publish : session.queue().toList()) {
-            PublishFailure doubt = publish.doubt();
-            if (doubt != null && !publish.message().hasId()) {
-                ledger.end(publish, doubt, now);
+            PublishFailure unknownOutcome = publish.unknownOutcome();
+            if (unknownOutcome != null && !publish.message().hasId()) {
+                ledger.end(publish, unknownOutcome, now);
             } else {
                 ledger.dequeue(publish, now);
                 publish.startOver();
@@ -146,7 +146,7 @@ final class SequenceProtocol implements PublishProtocol {
     /** The stream was created again, or the subject now leads to another one, or to two. */
     private void lost(PendingPublish publish, PublishAck ack, long now) {
         session.end();
-        if (publish.wasSentInDoubt() && !publish.message().hasId()) {
+        if (publish.isEarlierOutcomeUnknown() && !publish.message().hasId()) {
             log.warn(
                     "Message {} of stream '{}' may be stored twice: it was repeated, and the stream no longer knew its producer, as after a restore",
                     ack.getSeqno(),

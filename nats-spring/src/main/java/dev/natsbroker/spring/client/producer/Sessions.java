@@ -22,9 +22,9 @@ final class Sessions {
     /** Asking costs a round trip, which subjects with ever new first tokens must not pay each time. */
     private static final int DECLINED_MAX = 64;
 
-    private record Route(String filter, String start, ProducerSession session) {
+    private record Entry(String filter, String start, ProducerSession session) {
         /** Most filters are literal, or have one wildcard at their end. */
-        boolean leadsFrom(String subject) {
+        boolean matches(String subject) {
             int at = start.length();
             if (at == filter.length()) {
                 return filter.equals(subject);
@@ -38,11 +38,11 @@ final class Sessions {
 
     private final Map<Long, ProducerSession> byName = new LinkedHashMap<>();
     /** By the part of the filter before its first wildcard. */
-    private final Map<String, List<Route>> routes = new HashMap<>();
+    private final Map<String, List<Entry>> entries = new HashMap<>();
     /** By the first token of the subject. */
     private final Map<String, Declined> declined = new HashMap<>();
 
-    private @Nullable Route lastRoute;
+    private @Nullable Entry lastEntry;
     private long allDeclinedAt;
 
     @Nullable
@@ -56,26 +56,26 @@ final class Sessions {
 
     @Nullable
     ProducerSession forSubject(String subject, long now) {
-        Route route = lastRoute;
-        if (route == null || !route.leadsFrom(subject)) {
-            route = search(subject);
-            if (route == null) {
+        Entry entry = lastEntry;
+        if (entry == null || !entry.matches(subject)) {
+            entry = search(subject);
+            if (entry == null) {
                 return null;
             }
-            lastRoute = route;
+            lastEntry = entry;
         }
-        if (route.session.isIdleFor(IDLE_MAX, now)) {
-            remove(route.session);
+        if (entry.session.isIdleFor(IDLE_MAX, now)) {
+            remove(entry.session);
             return null;
         }
-        return route.session;
+        return entry.session;
     }
 
-    private @Nullable Route search(String subject) {
-        for (int end = 0; !routes.isEmpty(); end = afterToken(subject, end)) {
-            for (Route route : routes.getOrDefault(subject.substring(0, end), List.of())) {
-                if (route.leadsFrom(subject)) {
-                    return route;
+    private @Nullable Entry search(String subject) {
+        for (int end = 0; !entries.isEmpty(); end = afterToken(subject, end)) {
+            for (Entry entry : entries.getOrDefault(subject.substring(0, end), List.of())) {
+                if (entry.matches(subject)) {
+                    return entry;
                 }
             }
             if (end == subject.length()) {
@@ -100,8 +100,8 @@ final class Sessions {
         session.subjects(opened.subjects());
         byName.put(session.name(), session);
         for (String filter : session.subjects()) {
-            routes.computeIfAbsent(literalStart(filter), start -> new ArrayList<>())
-                    .add(new Route(filter, literalStart(filter), session));
+            entries.computeIfAbsent(literalStart(filter), start -> new ArrayList<>())
+                    .add(new Entry(filter, literalStart(filter), session));
         }
         return session;
     }
@@ -109,10 +109,10 @@ final class Sessions {
     @SuppressWarnings("ReferenceEquality")
     void remove(ProducerSession session) {
         byName.remove(session.name());
-        lastRoute = null;
+        lastEntry = null;
         for (String filter : session.subjects()) {
-            routes.computeIfPresent(literalStart(filter), (start, list) -> {
-                list.removeIf(route -> route.session == session);
+            entries.computeIfPresent(literalStart(filter), (start, list) -> {
+                list.removeIf(entry -> entry.session == session);
                 return list.isEmpty() ? null : list;
             });
         }

@@ -14,7 +14,7 @@ import org.springframework.util.backoff.BackOffExecution;
 /**
  * Messages that must reach a stream in order, and which of them may be sent now. They are sent without waiting for each other until one is
  * refused or goes unanswered. The queue then stalls, and after a pause goes back to its first message. That is sent alone, and each answer
- * lets one more be under way. Owned by a {@link PublishQueue}.
+ * lets one more be in flight. Owned by a {@link PublishQueue}.
  *
  * <pre>
  *   FLOWING ── refusal, silence or a new connection ──► STALLED
@@ -34,7 +34,7 @@ final class StreamQueue {
     }
 
     private final PublishProtocol protocol;
-    private final Set<KeyChain> chainsUnderWay = new HashSet<>();
+    private final Set<KeyChain> chainsInFlight = new HashSet<>();
 
     private State state = State.FLOWING;
     private @Nullable PendingPublish first;
@@ -43,7 +43,7 @@ final class StreamQueue {
     private @Nullable PendingPublish unsent;
 
     private int size;
-    private int underWay;
+    private int inFlight;
     private int window = Integer.MAX_VALUE;
 
     private long resumeAt;
@@ -88,16 +88,16 @@ final class StreamQueue {
         return state == State.STALLED;
     }
 
-    boolean hasUnderWay() {
-        return underWay > 0;
+    boolean hasInFlight() {
+        return inFlight > 0;
     }
 
     /** Whether the stream has refused or ignored a message, and has stored none since. */
-    boolean isInTrouble() {
+    boolean isRetrying() {
         return pauses != null;
     }
 
-    /** The message must not be under way. */
+    /** The message must not be in flight. */
     void add(PendingPublish publish) {
         size++;
         publish.queue(this);
@@ -147,13 +147,13 @@ final class StreamQueue {
     @Nullable
     PendingPublish due(long now) {
         if (state == State.STALLED) {
-            if (now - resumeAt < 0 || (underWay > 0 && protocol.awaitsAnswers(now - lastRefusedAt))) {
+            if (now - resumeAt < 0 || (inFlight > 0 && protocol.awaitsAnswers(now - lastRefusedAt))) {
                 return null;
             }
             goBack();
         }
         PendingPublish next = unsent;
-        return next != null && underWay < window && (next.previous == null || protocol.mayFollow(next, this))
+        return next != null && inFlight < window && (next.previous == null || protocol.mayFollow(next, this))
                 ? next
                 : null;
     }
@@ -167,7 +167,7 @@ final class StreamQueue {
 
     void sent(PendingPublish publish, Stamp stamp, long now) {
         publish.sent(stamp);
-        underWay++;
+        inFlight++;
         unsent = publish.next;
 
         if (publish.previous == null) {
@@ -178,12 +178,12 @@ final class StreamQueue {
     /** Notes the key of a message that is about to be sent, until that attempt ends. */
     void holdKeyOf(PendingPublish publish) {
         if (publish.chain() != null) {
-            chainsUnderWay.add(publish.chain());
+            chainsInFlight.add(publish.chain());
         }
     }
 
     boolean holdsKeyOf(PendingPublish publish) {
-        return chainsUnderWay.contains(publish.chain());
+        return chainsInFlight.contains(publish.chain());
     }
 
     /** The stream has decided on a message, so it is available. */
@@ -203,18 +203,18 @@ final class StreamQueue {
 
     /** Takes a message off the wire; it stays in the queue. */
     void endAttempt(PendingPublish publish) {
-        if (publish.isUnderWay()) {
+        if (publish.isInFlight()) {
             publish.unanswered();
-            underWay--;
-            if (!chainsUnderWay.isEmpty()) {
-                chainsUnderWay.remove(publish.chain());
+            inFlight--;
+            if (!chainsInFlight.isEmpty()) {
+                chainsInFlight.remove(publish.chain());
             }
         }
     }
 
-    /** Gives up waiting for the answers to what is under way. */
+    /** Gives up waiting for the answers to what is in flight. */
     void stopWaiting() {
-        for (PendingPublish each = first; each != null && underWay > 0; each = each.next) {
+        for (PendingPublish each = first; each != null && inFlight > 0; each = each.next) {
             endAttempt(each);
         }
     }
@@ -247,15 +247,15 @@ final class StreamQueue {
         }
     }
 
-    /** Whether the oldest message under way has gone unanswered for too long. One that cannot be repeated waits for its timeout. */
+    /** Whether the oldest message in flight has gone unanswered for too long. One that cannot be repeated waits for its timeout. */
     boolean isSilent(long now) {
-        if (underWay == 0 || (first != null && first.isUnderWay() && !first.isRepeatable())) {
+        if (inFlight == 0 || (first != null && first.isInFlight() && !first.isRepeatable())) {
             return false;
         }
         return now - waitingSince >= SILENCE.toNanos() << Math.min(silences / 2, SILENCE_DOUBLINGS_MAX);
     }
 
-    /** Takes what is under way for lost. */
+    /** Takes what is in flight for lost. */
     void silent(long now) {
         silences++;
         stopWaiting();

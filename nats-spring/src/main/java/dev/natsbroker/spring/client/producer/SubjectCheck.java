@@ -28,7 +28,7 @@ final class SubjectCheck {
         String subject = first.subject();
         port.lookUp(subject, (answer, now) -> {
             session.endLookup();
-            if (isElsewhere(answer, session) && !endUnlessInDoubt(session, subject, now)) {
+            if (isElsewhere(answer, session) && !endIfOutcomesAreKnown(session, subject, now)) {
                 lookForStream(
                         session,
                         subject,
@@ -43,9 +43,9 @@ final class SubjectCheck {
                 : !session.stream().equals(answer.stream());
     }
 
-    /** Only the session can settle a doubt. */
-    private boolean endUnlessInDoubt(ProducerSession session, String subject, long now) {
-        if (session.queue().toList().stream().anyMatch(PendingPublish::isInDoubt)) {
+    /** Only the session can settle an unknown outcome. */
+    private boolean endIfOutcomesAreKnown(ProducerSession session, String subject, long now) {
+        if (session.queue().toList().stream().anyMatch(PendingPublish::isOutcomeUnknown)) {
             return false;
         }
         session.end();
@@ -68,7 +68,7 @@ final class SubjectCheck {
             session.queue().toList().stream()
                     .filter(publish -> publish.subject().equals(givenUp))
                     .forEach(publish -> ledger.giveUp(publish, PublishFailure.NO_RESPONDERS, now));
-            endUnlessInDoubt(session, givenUp, now);
+            endIfOutcomesAreKnown(session, givenUp, now);
         });
     }
 }

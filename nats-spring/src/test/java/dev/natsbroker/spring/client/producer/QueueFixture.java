@@ -161,7 +161,7 @@ abstract class QueueFixture implements PublishQueue.Port {
         queue.advance(now);
     }
 
-    /** Lets the messages under way go unanswered, although the server has read them. */
+    /** Lets the messages in flight go unanswered, although the server has read them. */
     void silence() {
         pass(StreamQueue.SILENCE);
         roundTrips.remove().accept(now);

@@ -6,7 +6,7 @@ import dev.natsbroker.spring.client.Timeouts;
 import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
 
 /** Decides when a message is given up although its timeout has not passed: a stream without a leader looks like a subject without a stream. */
-final class Patience {
+final class RetryLimits {
     /** ADR-22. */
     private static final int RETRIES_ON_A_SINGLE_SERVER = 2;
     /** The last attempt needs time for its answer: a timeout would turn "not stored" into an unknown outcome. */
@@ -15,23 +15,23 @@ final class Patience {
     private final PublishQueue.Port port;
     private final Sessions sessions;
 
-    Patience(PublishQueue.Port port, Sessions sessions) {
+    RetryLimits(PublishQueue.Port port, Sessions sessions) {
         this.port = port;
         this.sessions = sessions;
     }
 
     /** Counts a refusal that concerns the message, and returns whether it is the last. */
-    boolean endsWith(PublishFailure refusal, PendingPublish publish, long now) {
+    boolean isLastRefusal(PublishFailure refusal, PendingPublish publish, long now) {
         Timeouts timeouts = publish.message().timeouts();
         int refusals = publish.countRefusal();
-        boolean isUnheard = refusal.cause() == Cause.NO_RESPONDERS;
+        boolean hasNoResponders = refusal.cause() == Cause.NO_RESPONDERS;
         if (refusal.cause() == Cause.CONNECTION
-                || (isUnheard && refusals > RETRIES_ON_A_SINGLE_SERVER && port.mayBeMoving(publish))
-                || (timeouts.outlastsOutage() && (!isUnheard || mayHaveStream(publish)))) {
+                || (hasNoResponders && refusals > RETRIES_ON_A_SINGLE_SERVER && port.mayBeMoving(publish))
+                || (timeouts.outlastsOutage() && (!hasNoResponders || mayHaveStream(publish)))) {
             return publish.call().deadline() - now <= LAST_ATTEMPT;
         }
         long left = publish.call().calledAt() + timeouts.withoutStream().toNanos() - now;
-        if (isUnheard && !port.hasJetStream()) {
+        if (hasNoResponders && !port.hasJetStream()) {
             return true;
         }
         return refusals > RETRIES_ON_A_SINGLE_SERVER
@@ -40,7 +40,7 @@ final class Patience {
     }
 
     /** Whether the message's subject is known to have no stream, so that it should not take the room of others. */
-    boolean isFutile(PendingPublish publish) {
+    boolean hasNoStream(PendingPublish publish) {
         return knowledgeOf(publish) == StreamLookup.Knowledge.NO_STREAM && !port.mayBeMoving(publish);
     }
 
