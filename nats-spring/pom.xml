@@ -235,8 +235,15 @@
               <sourceFileExclude>dev/natsbroker/spring/client/producer/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/pull/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/wire/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/consumer/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/deadletter/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/handling/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/lag/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/outbound/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/source/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/outbox/table/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/partition/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/permission/*.java</sourceFileExclude>
             </sourceFileExcludes>
           </configuration>
         </plugin>

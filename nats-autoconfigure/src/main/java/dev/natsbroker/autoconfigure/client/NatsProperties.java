@@ -19,6 +19,9 @@ public class NatsProperties extends NatsConnectionProperties {
     /** Whether to enable the client auto-configuration. */
     private boolean enabled = true;
 
+    /** Whether to log the permissions that the application needs, as a block for nats.conf. */
+    private boolean printPermissions;
+
     /** Additional connections by name, with the same properties as the default connection. */
     private Map<String, NatsConnectionProperties> connections = new LinkedHashMap<>();
 
@@ -72,6 +75,16 @@ public class NatsProperties extends NatsConnectionProperties {
 
     public void setEnabled(boolean enabled) {
         this.enabled = enabled;
+    }
+
+    /** @since 0.6.0 */
+    public boolean isPrintPermissions() {
+        return printPermissions;
+    }
+
+    /** @since 0.6.0 */
+    public void setPrintPermissions(boolean printPermissions) {
+        this.printPermissions = printPermissions;
     }
 
     public Map<String, NatsConnectionProperties> getConnections() {

@@ -8,6 +8,7 @@ import io.nats.client.api.FeatureConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -24,6 +25,12 @@ class NatsTopologyConfiguration {
             ObjectProvider<ConsumerDeclaration> consumers) {
         return TopologyMapping.topology(
                 properties.getJetstream(), streams.orderedStream(), buckets.orderedStream(), consumers.orderedStream());
+    }
+
+    @Bean
+    ApplicationPermissions natsApplicationPermissions(
+            ConfigurableApplicationContext context, NatsProperties properties) {
+        return new ApplicationPermissions(context, properties);
     }
 
     @Bean

@@ -1,11 +1,16 @@
 package dev.natsbroker.autoconfigure.health;
 
+import dev.natsbroker.autoconfigure.client.ApplicationPermissions;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
+import dev.natsbroker.spring.listener.NatsListenerContainer;
+import java.util.Collection;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -35,12 +40,22 @@ public final class NatsHealthContributorAutoConfiguration
     }
 
     @Autowired
-    NatsHealthContributorAutoConfiguration(ObjectProvider<NatsListenerEndpointRegistry> registries) {
-        super(connection -> new NatsHealthIndicator(
-                connection,
-                () -> registries.stream()
-                        .flatMap(registry -> registry.getContainers().stream())
-                        .toList()));
+    NatsHealthContributorAutoConfiguration(
+            ObjectProvider<NatsListenerEndpointRegistry> registries,
+            ObjectProvider<ApplicationPermissions> permissions) {
+        super(connection -> indicatorOf(connection, registries, permissions.getIfAvailable()));
+    }
+
+    private static NatsHealthIndicator indicatorOf(
+            NatsConnectionFactory connection,
+            ObjectProvider<NatsListenerEndpointRegistry> registries,
+            @Nullable ApplicationPermissions permissions) {
+        Supplier<Collection<NatsListenerContainer>> listeners = () -> registries.stream()
+                .flatMap(registry -> registry.getContainers().stream())
+                .toList();
+        return permissions == null
+                ? new NatsHealthIndicator(connection, listeners)
+                : new NatsHealthIndicator(connection, listeners, () -> permissions.of(connection));
     }
 
     @Bean

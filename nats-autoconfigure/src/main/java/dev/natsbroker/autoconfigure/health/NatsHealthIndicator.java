@@ -1,9 +1,12 @@
 package dev.natsbroker.autoconfigure.health;
 
+import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
+import dev.natsbroker.spring.core.DeniedSubjects;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.permission.UserPermissions;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
@@ -22,7 +25,8 @@ import org.springframework.boot.health.contributor.Health;
 
 /**
  * Health indicator for one connection. Reports up while the server responds, out of service while the connection is draining, down while it is
- * not established, lost or closed, and unknown while it is not needed. Also down while a listener on the connection cannot consume.
+ * not established, lost or closed, and unknown while it is not needed. Also down while a listener on the connection cannot consume,
+ * or the server denies a subject that the application needs.
  * Each check takes one round trip to the server, in which it also asks what the consumers of JetStream listeners have missed.
  *
  * @since 0.1.0
@@ -32,6 +36,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
 
     private final NatsConnectionFactory connectionFactory;
     private final Supplier<Collection<NatsListenerContainer>> listeners;
+    private final Supplier<UserPermissions> permissions;
 
     /** Creates an indicator for this factory's connection. The indicator never opens a connection. */
     public NatsHealthIndicator(NatsConnectionFactory connectionFactory) {
@@ -41,9 +46,17 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
     /** Creates an indicator for this factory's connection and those of the listeners that use it. */
     public NatsHealthIndicator(
             NatsConnectionFactory connectionFactory, Supplier<Collection<NatsListenerContainer>> listeners) {
+        this(connectionFactory, listeners, () -> UserPermissions.of(connectionFactory, listeners.get()));
+    }
+
+    NatsHealthIndicator(
+            NatsConnectionFactory connectionFactory,
+            Supplier<Collection<NatsListenerContainer>> listeners,
+            Supplier<UserPermissions> permissions) {
         super("NATS health check failed");
         this.connectionFactory = connectionFactory;
         this.listeners = listeners;
+        this.permissions = permissions;
     }
 
     @Override
@@ -72,6 +85,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
             describeMissed(builder, missed);
             describeMisplaced(builder);
             checkListeners(builder);
+            checkPermissions(builder);
         } else {
             builder.down();
             describeLastError(builder, connection);
@@ -129,6 +143,22 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         }
         if (!problems.isEmpty()) {
             builder.down().withDetail("listeners", problems);
+        }
+    }
+
+    private void checkPermissions(Health.Builder builder) {
+        List<DeniedSubjects.Denial> denials = connectionFactory instanceof DefaultNatsConnectionFactory own
+                ? own.deniedSubjects().all()
+                : List.of();
+        if (denials.isEmpty()) {
+            return;
+        }
+        UserPermissions.Missing missing = permissions.get().missingIn(denials);
+        if (!missing.essential().isEmpty()) {
+            builder.down().withDetail("permissions", missing.essential());
+        }
+        if (!missing.others().isEmpty()) {
+            builder.withDetail("denied", missing.others());
         }
     }
 

@@ -40,6 +40,12 @@ public final class JetStreamApi {
                 .build();
     }
 
+    /** What a server makes of a subject that names its own domain, before it checks the permission. */
+    public static String withoutDomain(String subject) {
+        return subject.replaceFirst("^(\\$JS|\\$BROKER)\\.(?!API\\.|FC\\.)[^.]+\\.API\\.", "$1.API.")
+                .replace(JetStreamOptions.defaultOptions().getPrefix() + "$KV.", "$KV.");
+    }
+
     /** A view of the connection whose JetStream contexts have the prefix of {@code options}; the connection itself if they have none. */
     public static Connection bind(Connection connection, @Nullable JetStreamOptions options) {
         if (options == null || options.isDefaultPrefix()) {

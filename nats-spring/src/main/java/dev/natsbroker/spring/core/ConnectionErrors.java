@@ -26,6 +26,7 @@ final class ConnectionErrors implements ErrorListener, ConnectionName {
     private final String name;
     private final @Nullable ErrorListener application;
     private final LongConsumer onSlowConsumer;
+    private final DeniedSubjects denied;
     private volatile @Nullable Exception lastException;
     private volatile boolean established;
     /** The current outage, identified by the number of earlier connects, and the reasons why its reconnect attempts failed. */
@@ -33,10 +34,12 @@ final class ConnectionErrors implements ErrorListener, ConnectionName {
 
     private final Set<String> reasons = ConcurrentHashMap.newKeySet();
 
-    ConnectionErrors(String name, @Nullable ErrorListener application, LongConsumer onSlowConsumer) {
+    ConnectionErrors(
+            String name, @Nullable ErrorListener application, LongConsumer onSlowConsumer, DeniedSubjects denied) {
         this.name = name;
         this.application = application;
         this.onSlowConsumer = onSlowConsumer;
+        this.denied = denied;
     }
 
     @Override
@@ -57,6 +60,7 @@ final class ConnectionErrors implements ErrorListener, ConnectionName {
     @Override
     public void errorOccurred(Connection connection, String error) {
         SubscriptionPermission.onError(connection, error);
+        denied.onError(connection, error);
         if (application != null) {
             application.errorOccurred(connection, error);
         } else {

@@ -29,16 +29,23 @@ final class Connector {
     private final Supplier<Options> options;
     private final Duration retryDelay;
     private final LongConsumer onSlowConsumer;
+    private final DeniedSubjects denied;
     private final CompletableFuture<Connection> connected = new CompletableFuture<>();
     private final CountDownLatch attempted = new CountDownLatch(1);
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private volatile @Nullable NatsConnectionException lastFailure;
 
-    Connector(String name, Supplier<Options> options, Duration retryDelay, LongConsumer onSlowConsumer) {
+    Connector(
+            String name,
+            Supplier<Options> options,
+            Duration retryDelay,
+            LongConsumer onSlowConsumer,
+            DeniedSubjects denied) {
         this.name = name;
         this.options = options;
         this.retryDelay = retryDelay;
         this.onSlowConsumer = onSlowConsumer;
+        this.denied = denied;
     }
 
     /** Completes with the connection, or exceptionally after {@link #cancel}. */
@@ -134,7 +141,8 @@ final class Connector {
     }
 
     private Connection connect(Options current) {
-        ConnectionErrors errors = new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer);
+        ConnectionErrors errors =
+                new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer, denied);
         Options.Builder own = ClientOptions.copyOf(current).errorListener(errors);
         if (SocketCheck.passes()) {
             own.dataPortType(FilteringDataPort.typeFor(current));

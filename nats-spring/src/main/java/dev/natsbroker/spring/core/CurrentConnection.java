@@ -25,6 +25,7 @@ final class CurrentConnection {
     private final Supplier<Options> options;
     private final Duration retryDelay;
     private final ConnectionEvents events;
+    private final DeniedSubjects denied;
     private final Consumer<Connection> onConnection;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -45,11 +46,13 @@ final class CurrentConnection {
             Supplier<Options> options,
             Duration retryDelay,
             ConnectionEvents events,
+            DeniedSubjects denied,
             Consumer<Connection> onConnection) {
         this.name = name;
         this.options = options;
         this.retryDelay = retryDelay;
         this.events = events;
+        this.denied = denied;
         this.onConnection = onConnection;
     }
 
@@ -161,7 +164,7 @@ final class CurrentConnection {
     private Connector prepare() {
         connection = null;
         renewAwaited();
-        Connector newConnector = new Connector(name, options, retryDelay, events::slowConsumer);
+        Connector newConnector = new Connector(name, options, retryDelay, events::slowConsumer, denied);
         connector = newConnector;
         connected = newConnector.connected().thenApply(made -> adopt(newConnector, made));
         connected.whenComplete((made, failure) -> {

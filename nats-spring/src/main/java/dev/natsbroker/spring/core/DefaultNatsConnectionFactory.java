@@ -48,6 +48,7 @@ public final class DefaultNatsConnectionFactory
     private final ConnectionSettings settings;
     private final JetStreamOptions jetStreamOptions;
     private final ConnectionEvents events = new ConnectionEvents(this, this::renew);
+    private final DeniedSubjects denied = new DeniedSubjects(this::getClock);
     private final ConnectionCloser closer;
     private final CurrentConnection current;
     private final Executor continuations = new ReplyThreads();
@@ -83,7 +84,7 @@ public final class DefaultNatsConnectionFactory
         this.settings = settings;
         this.closer = new ConnectionCloser(name, settings.drainTimeout());
         this.preparations = new Preparations(settings.waitTimeout());
-        this.current = new CurrentConnection(name, options, settings.retryDelay(), events, this::adopt);
+        this.current = new CurrentConnection(name, options, settings.retryDelay(), events, denied, this::adopt);
         this.publishCounts = new PublishCounts(name);
     }
 
@@ -106,6 +107,16 @@ public final class DefaultNatsConnectionFactory
     @Override
     public NatsClock getClock() {
         return clock;
+    }
+
+    /**
+     * For the health.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public DeniedSubjects deniedSubjects() {
+        return denied;
     }
 
     /**

@@ -16,11 +16,20 @@ public final class Denials {
     private static final Pattern PUBLISH =
             Pattern.compile("Permissions Violation for Publish to \"(.+?)\"", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern SUBSCRIPTION =
+            Pattern.compile("Permissions Violation for Subscription to \"(.+?)\"", Pattern.CASE_INSENSITIVE);
+
     private Denials() {}
 
     /** The subject to which an error denies a publish; null for any other error, or none. */
     public static @Nullable String publishSubjectIn(@Nullable String error) {
         Matcher denial = PUBLISH.matcher(error == null ? "" : error);
+        return denial.find() ? denial.group(1) : null;
+    }
+
+    /** The same for a subscription. */
+    public static @Nullable String subscriptionSubjectIn(String error) {
+        Matcher denial = SUBSCRIPTION.matcher(error);
         return denial.find() ? denial.group(1) : null;
     }
 

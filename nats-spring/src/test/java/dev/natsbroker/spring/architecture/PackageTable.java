@@ -90,6 +90,16 @@ final class PackageTable {
                 "core",
                 "support",
                 "support.converter");
+        row(
+                "permission",
+                "config",
+                "listener.kv",
+                "listener.jetstream",
+                "listener",
+                "listener.method",
+                "topology",
+                "core",
+                "support");
         row("service", "config", "listener", "listener.method", "core", "support.converter");
         row("asyncapi", "config", "listener.method", "topology", "core", "support.converter");
         row(

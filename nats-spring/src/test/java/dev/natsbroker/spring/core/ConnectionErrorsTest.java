@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.natsbroker.spring.NatsClock;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.Statistics;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 class ConnectionErrorsTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final ConnectionErrors errors = new ConnectionErrors("default", null, dropped -> {});
+    private final ConnectionErrors errors =
+            new ConnectionErrors("default", null, dropped -> {}, new DeniedSubjects(NatsClock::system));
     private Status status = Status.RECONNECTING;
     private long reconnects;
 

@@ -19,7 +19,12 @@ public final class PullRequests {
     /** Addresses a consumer in the domain of {@code options}. */
     public PullRequests(Connection connection, JetStreamOptions options, String stream, String consumer) {
         this.connection = connection;
-        this.subject = options.getPrefix() + "CONSUMER.MSG.NEXT." + stream + "." + consumer;
+        this.subject = subjectOf(options.getPrefix(), stream, consumer);
+    }
+
+    /** @param api the prefix of the JetStream API */
+    public static String subjectOf(String api, String stream, String consumer) {
+        return api + "CONSUMER.MSG.NEXT." + stream + "." + consumer;
     }
 
     /** The subject of the requests. */

@@ -207,6 +207,16 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         return settings;
     }
 
+    /**
+     * Its stream, or the partitions as far as they are known.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public List<String> getStreams() {
+        return List.copyOf(currentLag().streams());
+    }
+
     /** A listener that has never run has not looked for partitions, but its application may know of them. */
     private ListenerLag currentLag() {
         Connection connection = getConnectionFactory().getConnectionIfPresent();

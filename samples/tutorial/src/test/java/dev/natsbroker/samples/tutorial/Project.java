@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +65,11 @@ final class Project implements AutoCloseable {
             next.setAdditionalProfiles(profiles);
             return next.run();
         });
+    }
+
+    /** The HTTP port of the running application. */
+    String port() {
+        return Objects.requireNonNull(application).getEnvironment().getRequiredProperty("local.server.port");
     }
 
     /** Returns the line with which Maven sums up the tests. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.StreamLookup;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.topology.ClaimedSubjects;
@@ -57,7 +58,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         this.byKey = settings.orderByKey() ? new MessageKeyOrder(settings, maxAckPending) : null;
         this.deadLetters = deadLetterSubject == null || settings.ackPolicy() == AckPolicy.None
                 ? null
-                : new DeadLetterProvisioner(settings, deadLetterSubject);
+                : new DeadLetterProvisioner(settings, deadLetterSubject, new StreamLookup(connection, options));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.client.StreamLookup;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -22,8 +23,10 @@ final class DeadLetterProvisioner {
 
     private final ListenerConsumer consumer;
     private final String subject;
+    private final StreamLookup lookup;
 
-    DeadLetterProvisioner(ListenerConsumer consumer, String template) {
+    DeadLetterProvisioner(ListenerConsumer consumer, String template, StreamLookup lookup) {
+        this.lookup = lookup;
         this.consumer = consumer;
         this.subject = template.replace("{stream}", consumer.stream())
                 .replace("{consumer}", String.valueOf(consumer.consumer()));
@@ -84,6 +87,11 @@ final class DeadLetterProvisioner {
     /** The server would hold dead letters that only core subscribers want, or that must be split for their stream. */
     private boolean hasSuitableStream(JetStreamManagement jetStream) {
         if (subject.contains("{subject}") || subject.equals(NONE)) { // the server cannot express these
+            return false;
+        }
+        // A denied request would hold up the start for its whole timeout.
+        if (lookup.streamOf(subject).join().knowledge() == StreamLookup.Knowledge.UNDISCLOSED) {
+            log.info("The server does not tell the stream for the dead letters of {}", consumer.describe());
             return false;
         }
         try {

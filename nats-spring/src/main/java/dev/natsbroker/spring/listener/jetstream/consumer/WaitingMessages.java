@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import dev.natsbroker.spring.topology.ClaimedSubjects;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.SkippedMessages;
@@ -114,10 +115,8 @@ public final class WaitingMessages {
         return isUnasked;
     }
 
-    /** A publisher can use {@code >} as a token, which is then no wildcard. */
     private static boolean isAmong(SubjectFilters filters, Message message) {
-        return filters.covers(message.getSubject())
-                || filters.covers(message.getSubject().replace('>', '*'));
+        return SubjectMatcher.anyMatches(filters.subjects(), message.getSubject());
     }
 
     /** Takes over a message for which the listener has no method, unless no other release has one either. Blocks. */
