@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client.producer;
 
 import dev.natsbroker.spring.client.ClientLibrary;
+import dev.natsbroker.spring.client.PublishPack;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.wire.OutboundFilter;
 import dev.natsbroker.spring.client.wire.OwnedInbox;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Addresses the messages of one connection to their partitions. Its public methods may wait for the server, once for each stream. Thread-safe. */
@@ -50,10 +50,12 @@ public final class PartitionRouter {
 
     private final PartitionRoutes routes;
     private final PartitionLookup server;
+    private final NatsClock clock;
     private volatile @Nullable Listing listing;
 
-    PartitionRouter(Connection connection, JetStreamOptions options, PartitionRoutes routes) {
+    PartitionRouter(Connection connection, JetStreamOptions options, PartitionRoutes routes, NatsClock clock) {
         this.routes = routes;
+        this.clock = clock;
         this.server = new PartitionLookup(connection, options);
     }
 
@@ -82,8 +84,8 @@ public final class PartitionRouter {
     /** Like {@link #discover}, for a caller that asks before each message: what the server has said is used for a second. */
     public boolean discoverOften(String subject) throws IOException, JetStreamApiException {
         Listing last = listing;
-        if (last == null || System.nanoTime() - last.askedAt > LISTING_NANOS) {
-            last = new Listing(System.nanoTime(), server.overlapping(List.of(">")));
+        if (last == null || clock.nanoTime() - last.askedAt > LISTING_NANOS) {
+            last = new Listing(clock.nanoTime(), server.overlapping(List.of(">")));
             listing = last;
         }
         Optional<Partitioning> found =
@@ -142,21 +144,28 @@ public final class PartitionRouter {
         return "The partitions of the stream at '" + subject + "' could not be looked up: " + why;
     }
 
-    /** Waits in real time, as the client library's requests do. */
     private @Nullable Partitioning streamOf(String subject, Duration limit) {
         long firstFailure = 0;
         for (int attempt = 0; ; attempt++) {
             try {
                 return routes.streamOf(subject, server);
             } catch (IOException | JetStreamApiException | IllegalStateException e) {
-                firstFailure = attempt == 0 ? System.nanoTime() : firstFailure;
-                if (!isTemporary(e)
-                        || System.nanoTime() - firstFailure >= limit.toNanos()
-                        || Thread.currentThread().isInterrupted()) {
+                firstFailure = attempt == 0 ? clock.nanoTime() : firstFailure;
+                if (!isTemporary(e) || clock.nanoTime() - firstFailure >= limit.toNanos() || !pause()) {
                     throw new NatsException(notLookedUp(subject, e.getMessage()), e);
                 }
-                LockSupport.parkNanos(Retries.PAUSE.toNanos());
             }
+        }
+    }
+
+    /** Returns false if the thread is interrupted. */
+    private boolean pause() {
+        try {
+            clock.sleep(Retries.PAUSE);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 

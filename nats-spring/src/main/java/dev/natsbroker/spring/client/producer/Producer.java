@@ -1,31 +1,24 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
-import dev.natsbroker.spring.client.DuplicateWindows;
 import dev.natsbroker.spring.client.Retries;
 import dev.natsbroker.spring.client.ServerLink;
-import dev.natsbroker.spring.client.StreamLookup;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.producer.PartitionRouter.Routed;
 import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
-import dev.natsbroker.spring.client.wire.SipHash;
 import dev.natsbroker.spring.client.wire.Stamp;
-import dev.natsbroker.spring.partition.ChangeSearch;
 import dev.natsbroker.spring.partition.PartitionRoutes;
-import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
-import io.nats.client.api.PublishAck;
-import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -36,9 +29,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.StringUtils;
 
 /**
  * Publishes the messages of one connection to streams, each once and in order, also through an outage. Everything in the starter that publishes
@@ -53,8 +44,6 @@ public final class Producer {
     private static final Duration LINGER = Duration.ofMillis(5);
     /** Packs then leave by themselves, and the timer would only wake threads and cut them short. */
     private static final Duration LINGER_AT_FULL_SPEED = Duration.ofMillis(20);
-    /** With this many messages in flight, a further one would wait for them at the server anyway. */
-    private static final int BUSY = 128;
     /** A caller waits for a stream's first answer, so that what it sends next in another way cannot overtake its message. */
     private static final Duration SESSION_WAIT = Duration.ofMillis(500);
     /** For the same reason, the caller that begins the lookup of a stream's partitions waits for it. */
@@ -84,19 +73,17 @@ public final class Producer {
     private final Connection connection;
     private final NatsScheduler scheduler;
     private final PublishCounts counts;
-    private final boolean hasOtherDomain;
+    private final NatsClock clock;
     private final Completions completions;
-    private final StreamLookup lookup;
+    private final ProducerPort port;
     private final PartitionRouter partitions;
-    private final ChangeSearch search;
-    private final DuplicateWindows duplicateWindows;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
     // guarded by lock
-    private final PublishQueue queue = new PublishQueue(new Port(), SipHash.random());
-    private final PublishLedger ledger = queue.ledger();
+    private final PublishQueue queue;
+    private final PublishLedger ledger;
     private final UnroutedPublishes unrouted;
     private final PartitionChanges changes;
     private final PublishWindow window;
@@ -113,18 +100,18 @@ public final class Producer {
         this.connection = connection;
         this.scheduler = settings.scheduler();
         this.counts = settings.counts();
-        this.hasOtherDomain = !settings.options().isDefaultPrefix();
+        this.clock = NatsClock.of(scheduler);
         this.completions = new Completions(scheduler);
-        this.lookup = new StreamLookup(connection, settings.options());
-        this.partitions = new PartitionRouter(connection, settings.options(), settings.routes());
-        this.unrouted = new UnroutedPublishes(new Port(), partitions, ledger);
-        this.search = new ChangeSearch(connection, settings.options(), settings.routes());
-        this.changes = new PartitionChanges(new Port(), settings.routes(), queue);
-        this.duplicateWindows = new DuplicateWindows(connection, settings.options(), scheduler);
         this.window = new PublishWindow(scheduler.nanoTime());
         this.sender = new PackingSender(connection, settings.isFiltered());
         this.advancedAt = scheduler.nanoTime();
         this.link = new ServerLink(connection);
+        this.port = new ProducerPort(connection, settings, link, sender, completions, this::updateAndSignal);
+        this.partitions = port.partitions();
+        this.unrouted = port.unrouted();
+        this.changes = port.changes();
+        this.queue = port.queue();
+        this.ledger = queue.ledger();
     }
 
     public Connection connection() {
@@ -133,9 +120,7 @@ public final class Producer {
 
     /** Whether the server has no JetStream. It needs none if the streams are in another domain. */
     public boolean lacksJetStream() {
-        return !hasOtherDomain
-                && connection.getStatus() == Connection.Status.CONNECTED
-                && !connection.getServerInfo().isJetStreamAvailable();
+        return !port.hasJetStream();
     }
 
     public PartitionRouter partitions() {
@@ -262,11 +247,10 @@ public final class Producer {
 
     /** Returns null if the message may now be added. */
     private @Nullable PublishFailure awaitTurn(PublishCall call, Routed routed) {
-        long endOfSessionWait =
-                System.nanoTime() + SESSION_WAIT.toNanos(); // the wait must end while a test's clock stands still
+        long endOfSessionWait = clock.deadlineAfter(SESSION_WAIT); // passes while a scheduler stands still
         try {
             for (long now = call.calledAt(); now - call.deadline() < 0; now = scheduler.nanoTime()) {
-                boolean awaitsSession = System.nanoTime() - endOfSessionWait < 0 && wouldWaitForSession(routed, now);
+                boolean awaitsSession = !clock.hasPassed(endOfSessionWait) && wouldWaitForSession(routed, now);
                 if (!awaitsSession && hasRoomFor(routed, now)) {
                     return null;
                 }
@@ -416,6 +400,10 @@ public final class Producer {
         }
     }
 
+    private void updateAndSignal(LongConsumer change) {
+        update(change.andThen(now -> changed.signalAll()));
+    }
+
     private <T> T updateAndGet(long now, LongFunction<T> change) {
         AtomicReference<T> result = new AtomicReference<>();
         update(now, time -> result.set(change.apply(time)));
@@ -444,7 +432,7 @@ public final class Producer {
     private void flushOrLinger(long now) {
         List<PackingSender.Unsent> unsent;
         do {
-            if (ledger.size() - sender.held() < BUSY) {
+            if (ledger.size() - sender.held() < ProducerPort.BUSY) {
                 sender.flush();
             } else if (sender.held() > 0 && !isLingering) {
                 scheduler.schedule(() -> update(this::endLinger), linger(now));
@@ -464,114 +452,5 @@ public final class Producer {
     private void endLinger(long now) {
         sender.flush();
         isLingering = false;
-    }
-
-    private final class Port implements PublishQueue.Port, UnroutedPublishes.Port, PartitionChanges.Port {
-        @Override
-        public void searchChanges(List<String> subjects, ObjLongConsumer<List<Partitioning>> then) {
-            scheduler.execute(() -> {
-                List<Partitioning> prepared = search.search(subjects);
-                update(now -> then.accept(prepared, now));
-            });
-        }
-
-        @Override
-        public void probe(String subject, Stamp stamp, Headers headers) {
-            sender.probe(subject, stamp, headers);
-        }
-
-        @Override
-        public boolean mayBeMoving(PendingPublish publish) {
-            return hasJetStream() && changes.mayConcern(publish);
-        }
-
-        @Override
-        public void lookUpPartitions(String subject, ObjLongConsumer<Optional<PartitionRouter.LookupFailure>> then) {
-            scheduler.execute(() -> {
-                var failure = Optional.ofNullable(partitions.lookUp(subject));
-                update(now -> {
-                    then.accept(failure, now);
-                    changed.signalAll();
-                });
-            });
-        }
-
-        @Override
-        public void routed(PendingPublish publish, Routed routed, long now) {
-            ledger.address(publish, routed.message(), routed.stream());
-            PublishFailure failure = routed.failure();
-            if (failure == null) {
-                changes.add(publish, now);
-            } else {
-                ledger.giveUp(publish, failure, now);
-            }
-        }
-
-        @Override
-        public boolean isConnected() {
-            return link.isUp();
-        }
-
-        @Override
-        public boolean isClustered() {
-            return hasOtherDomain
-                    || StringUtils.hasLength(connection.getServerInfo().getCluster());
-        }
-
-        @Override
-        public boolean hasJetStream() {
-            return !lacksJetStream();
-        }
-
-        @Override
-        public long maxPayload() {
-            return connection.getMaxPayload();
-        }
-
-        @Override
-        public void send(PendingPublish publish, Stamp stamp) {
-            if (publish.attempts() > 1) {
-                counts.repeated();
-            }
-            if (ledger.size() > BUSY) {
-                sender.sendSoon(publish, stamp);
-            } else {
-                sender.send(publish, stamp);
-            }
-        }
-
-        @Override
-        public void lookUp(String subject, ObjLongConsumer<StreamLookup.Answer> then) {
-            lookup.streamOf(subject)
-                    .thenAcceptAsync(
-                            answer -> update(now -> {
-                                then.accept(answer, now);
-                                queue.resume(now);
-                            }),
-                            scheduler);
-        }
-
-        @Override
-        public void roundTrip(LongConsumer then) {
-            scheduler.execute(() -> {
-                try {
-                    link.roundTrip();
-                } finally {
-                    update(then);
-                }
-            });
-        }
-
-        @Override
-        public void storedRepeat(PublishAck ack, Duration age) {
-            duplicateWindows.check(ack, age);
-        }
-
-        @Override
-        public void ended(PendingPublish publish, PublishOutcome outcome) {
-            unrouted.remove(publish);
-            counts.ended(publish, outcome, scheduler);
-            completions.add(publish.call(), outcome);
-        }
     }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.natsbroker.spring.client.PublishPack;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
-import dev.natsbroker.spring.client.producer.PublishPack;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,5 @@
-package dev.natsbroker.spring.client.producer;
+package dev.natsbroker.spring.client;
 
-import dev.natsbroker.spring.client.ClientLibrary;
-import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.wire.Ascii;
 import dev.natsbroker.spring.client.wire.QueuedPacks;
 import dev.natsbroker.spring.client.wire.Stamp;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class PublishPack {
 
     /** Copying a larger message costs more than its own place in jnats' queue. */
-    static final int MESSAGE_MAX = 16 * 1024;
+    public static final int MESSAGE_MAX = 16 * 1024;
 
     /** More than a control line has besides its subjects. */
     private static final int LINE_FRAMING_MAX = 32;
@@ -40,7 +38,7 @@ public final class PublishPack {
     }
 
     /** Checks that an id can be appended to the headers as jnats writes them. */
-    static void checkHeaders() {
+    public static void checkHeaders() {
         Headers headers = new Headers().put("K", "v");
         PublishPack pack = new PublishPack("");
         pack.bytes = new byte[headersLength(headers, "1")];
@@ -66,17 +64,17 @@ public final class PublishPack {
     }
 
     /** An upper bound for the length of the message's control line. */
-    int lineLengthOf(StreamMessage message) {
+    public int lineLengthOf(StreamMessage message) {
         return message.subject().length() + replyPrefix.length + Stamp.LENGTH_MAX + LINE_FRAMING_MAX;
     }
 
     /** An upper bound for the length of the whole message. */
-    int lengthOf(StreamMessage message) {
+    public int lengthOf(StreamMessage message) {
         return lineLengthOf(message) + ID_MAX + message.size();
     }
 
     /** Whether the pack would stay within {@code limit} bytes, which is at most {@link QueuedPacks#PACK_CAPACITY}. */
-    boolean hasRoomFor(StreamMessage message, int limit) {
+    public boolean hasRoomFor(StreamMessage message, int limit) {
         return length + lengthOf(message) <= limit;
     }
 
