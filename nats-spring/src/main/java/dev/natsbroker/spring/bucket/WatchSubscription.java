@@ -41,7 +41,9 @@ final class WatchSubscription {
     private final AtomicBoolean lost = new AtomicBoolean();
     private volatile @Nullable Future<?> checks;
     private volatile boolean handling;
+    /** In real time, in which the server sends its heartbeats. */
     private volatile long heardNanos;
+
     private long deliveries;
 
     /**

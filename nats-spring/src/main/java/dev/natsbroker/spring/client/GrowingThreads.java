@@ -41,6 +41,7 @@ public final class GrowingThreads implements Executor {
         this.stall = stall;
     }
 
+    /** These are the default for an executor that the application can give to a template. */
     private Thread thread(Runnable work) {
         Thread thread = new Thread(work, "nats-reply-" + created.incrementAndGet());
         thread.setDaemon(true);

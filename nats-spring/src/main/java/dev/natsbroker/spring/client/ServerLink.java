@@ -76,7 +76,7 @@ public final class ServerLink {
         return Denials.publishSubjectIn(error);
     }
 
-    /** Blocks until the server has read all that was sent. Reconnects if nothing at all arrives for too long. */
+    /** Blocks until the server has read all that was sent. Reconnects if nothing at all arrives for too long, in the real time of the network. */
     @SuppressWarnings("ReferenceEquality")
     public void roundTrip() {
         ServerInfo info = connection.getServerInfo();

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.client;
 
-import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.MessageKeys;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
@@ -27,11 +26,6 @@ public record StreamMessage(
     /** A message that is published for the first time. */
     public StreamMessage(String subject, @Nullable Headers headers, byte[] body, Timeouts timeouts) {
         this(subject, headers, body, timeouts, false);
-    }
-
-    /** The same message on its way to a partition. */
-    public StreamMessage as(PartitionedMessage addressed) {
-        return new StreamMessage(addressed.subject(), addressed.headers(), body, timeouts, isRepeat);
     }
 
     /** The bytes of its headers and payload. */

@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.producer.PartitionRouter;
 import dev.natsbroker.spring.client.pull.SinglePull;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;
@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@link JetStreamOperations#fetch}, from a stream or from all its partitions. Owned by the calling thread. */
@@ -29,20 +28,22 @@ final class ConsumerFetch {
     private final Connection connection;
     private final String consumer;
     private final int turn;
+    private final NatsClock clock;
     private final List<Message> received = new ArrayList<>();
     private @Nullable Exception failure;
 
     /** @param turn differs between calls, so that each partition is asked first in turn */
-    ConsumerFetch(Connection connection, String consumer, int turn) {
+    ConsumerFetch(Connection connection, String consumer, int turn, NatsClock clock) {
         this.connection = connection;
         this.consumer = consumer;
         this.turn = turn;
+        this.clock = clock;
     }
 
     /** Throws what the client library does, as a {@link ConnectionCallback} may. */
     List<Message> from(String stream, PullRequestOptions request) throws Exception {
-        Partitioning successor =
-                new PartitionLookup(connection, JetStreamApi.optionsOf(connection)).findSuccessor(stream);
+        PartitionLookup server = new PartitionLookup(connection, JetStreamApi.optionsOf(connection));
+        Partitioning successor = server.findSuccessor(stream);
         if (successor != null) {
             fromPartitions(successor, request);
             return received;
@@ -50,9 +51,7 @@ final class ConsumerFetch {
         try {
             pull(stream, request);
         } catch (JetStreamApiException e) {
-            Partitioning partitioning = e.getApiErrorCode() == JetStreamFailures.STREAM_NOT_FOUND
-                    ? PartitionRouter.of(connection).find(stream)
-                    : null;
+            Partitioning partitioning = e.getApiErrorCode() == ErrorCodes.STREAM_NOT_FOUND ? server.find(stream) : null;
             if (partitioning == null) {
                 throw e;
             }
@@ -63,16 +62,14 @@ final class ConsumerFetch {
 
     /** A request that waited at one partition would miss the messages of the others, and several could bring more than were asked for. */
     private void fromPartitions(Partitioning partitioning, PullRequestOptions request) throws Exception {
-        long deadline = System.nanoTime()
-                + Objects.requireNonNullElse(request.getExpiresIn(), Duration.ZERO)
-                        .toNanos();
+        long deadline = clock.deadlineAfter(Objects.requireNonNullElse(request.getExpiresIn(), Duration.ZERO));
         int wanted = request.getBatchSize();
         List<String> answering =
                 new ReadableStreams(connection, JetStreamApi.optionsOf(connection), consumer).of(partitioning);
         Collections.rotate(answering, -Math.floorMod(turn, Math.max(1, answering.size())));
         askEach(answering, wanted);
-        while (received.size() < wanted && !answering.isEmpty() && deadline - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), deadline - System.nanoTime()));
+        while (received.size() < wanted && !answering.isEmpty() && !clock.hasPassed(deadline)) {
+            clock.sleep(Collections.min(List.of(PAUSE, clock.timeUntil(deadline))));
             askEach(answering, wanted);
         }
         if (received.isEmpty() && failure != null) {

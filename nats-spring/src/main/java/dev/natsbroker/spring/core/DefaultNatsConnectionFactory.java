@@ -151,10 +151,19 @@ public final class DefaultNatsConnectionFactory
         return producerOf(awaitConnection());
     }
 
+    /**
+     * Has that of its current connection at hand.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    @Override
     @SuppressWarnings("ReferenceEquality")
-    private Producer producerOf(Connection connection) {
+    public Producer producerOf(Connection connection) {
         Producer latest = producer;
-        return latest != null && latest.connection() == connection ? latest : Producers.of(connection);
+        return latest != null && latest.connection() == connection
+                ? latest
+                : Producers.of(connection, jetStreamOptions);
     }
 
     private void renew(Connection closed) {

@@ -2,7 +2,6 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -110,7 +109,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         PullRequestOptions request = pullRequest(maxMessages, maxWait);
         return execute(connection -> {
             List<ReceivedMessage<T>> received = new ArrayList<>();
-            new ConsumerFetch(connection, consumer, fetches.getAndIncrement())
+            new ConsumerFetch(connection, consumer, fetches.getAndIncrement(), connectionFactory.getClock())
                     .from(stream, request)
                     .forEach(message -> received.add(new ReceivedMessage<>(message, converters, type)));
             return received;
@@ -133,7 +132,11 @@ public class JetStreamTemplate implements JetStreamOperations {
     @Override
     public RedriveStatus redrive(String stream, Redrive redrive) {
         RedriveRequest.requireName(stream);
-        List<Partitioning> known = Producers.partitionedStreamsOf(connectionFactory.getConnection());
+        List<Partitioning> known = connectionFactory
+                .producerOf(connectionFactory.getConnection())
+                .partitions()
+                .routes()
+                .all();
         Redrive adapted = execute(connection -> new PartitionRedrive(connection, stream, known).adapt(redrive));
         return execute(RedriveRequest.start(stream, adapted, timeout));
     }

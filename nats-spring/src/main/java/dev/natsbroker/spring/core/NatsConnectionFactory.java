@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.producer.Producer;
+import dev.natsbroker.spring.client.producer.Producers;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.JetStreamOptions;
@@ -76,6 +78,16 @@ public interface NatsConnectionFactory {
     @API(status = API.Status.INTERNAL)
     default NatsClock getClock() {
         return NatsClock.system();
+    }
+
+    /**
+     * Returns what publishes to streams on a connection of this factory, and knows their partitions.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default Producer producerOf(Connection connection) {
+        return Producers.of(connection, getJetStreamOptions());
     }
 
     /** Returns whether the connection has not been needed yet, so that it is neither established nor pending. */

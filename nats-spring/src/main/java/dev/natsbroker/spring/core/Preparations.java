@@ -15,6 +15,7 @@ final class Preparations {
 
     private final Duration limit;
     private final Set<CountDownLatch> pending = ConcurrentHashMap.newKeySet();
+    /** In real time: a test that moves its clock must not let messages overtake the subscriptions. */
     private volatile long deadline;
 
     /** {@code limit} is the maximum time that callers are blocked, measured from when the connection is established. */

@@ -192,6 +192,7 @@ final class Requests {
         }
     }
 
+    /** Waits in real time, as the subscriptions of jnats do. */
     private static List<Message> collect(Subscription replies, String subject, RequestMany limits)
             throws InterruptedException {
         List<Message> received = new ArrayList<>();

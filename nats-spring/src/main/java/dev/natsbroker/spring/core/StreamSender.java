@@ -7,7 +7,6 @@ import dev.natsbroker.spring.client.producer.KeyPolicy;
 import dev.natsbroker.spring.client.producer.KeyedFuture;
 import dev.natsbroker.spring.client.producer.PausedKeys;
 import dev.natsbroker.spring.client.producer.Producer;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
@@ -50,7 +49,7 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
     static Producer producerOf(NatsConnectionFactory connections) {
         return connections instanceof DefaultNatsConnectionFactory own
                 ? own.producer()
-                : Producers.of(connections.getConnection(), connections.getJetStreamOptions());
+                : connections.producerOf(connections.getConnection());
     }
 
     void deliveryTimeout(Duration timeout) {

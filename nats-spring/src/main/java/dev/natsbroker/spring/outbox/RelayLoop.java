@@ -2,7 +2,6 @@ package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.producer.Producer;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.outbox.table.OutboxRow;
 import dev.natsbroker.spring.outbox.table.RelayLease;
@@ -222,7 +221,7 @@ final class RelayLoop implements Runnable {
 
     private List<Round.Unfinished> publish(List<OutboxRow> rows, BooleanSupplier areCurrent)
             throws InterruptedException {
-        Producer producer = Producers.of(connections.getConnection(), connections.getJetStreamOptions());
+        Producer producer = connections.producerOf(connections.getConnection());
         RowPublisher publisher = new RowPublisher(producer, settings.publishTimeout(), traces);
         return new Round(rows, publisher, outcomes, areCurrent).run(clock);
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.support.Denials;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
@@ -67,7 +68,7 @@ public final class ChangeSearch {
                     .filter(name -> names.contains(Partitioning.streamOf(name, 0)))
                     .toList();
         } catch (IOException | JetStreamApiException | RuntimeException e) {
-            mayList = !String.valueOf(connection.getLastError()).contains("STREAM.NAMES");
+            mayList = !Denials.wasRequestDenied(connection, "STREAM.NAMES");
             return List.of();
         }
     }

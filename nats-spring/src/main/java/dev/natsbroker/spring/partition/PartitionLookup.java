@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.support.Denials;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -22,8 +23,6 @@ public final class PartitionLookup {
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(PartitionLookup.class);
-    private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
-    private static final int STREAM_NOT_FOUND = 10059;
 
     /** So many partitions are asked in turn if the first has no leader. */
     private static final int ASKED_MAX = 6;
@@ -92,7 +91,7 @@ public final class PartitionLookup {
             connection.jetStreamManagement(impatient()).getAccountStatistics();
             return true;
         } catch (JetStreamApiException e) {
-            return e.getApiErrorCode() != NOT_ENABLED_FOR_ACCOUNT;
+            return e.getApiErrorCode() != ErrorCodes.NOT_ENABLED_FOR_ACCOUNT;
         } catch (IOException e) {
             return !options.isDefaultPrefix() || connection.getServerInfo().isJetStreamAvailable();
         }
@@ -137,7 +136,7 @@ public final class PartitionLookup {
         try {
             return connection.jetStreamManagement(with).getStreamInfo(name);
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() == STREAM_NOT_FOUND) {
+            if (e.getApiErrorCode() == ErrorCodes.STREAM_NOT_FOUND) {
                 return null;
             }
             throw e;

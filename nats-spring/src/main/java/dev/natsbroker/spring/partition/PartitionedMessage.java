@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.support.MessageKeys;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
@@ -33,6 +34,11 @@ public record PartitionedMessage(
                 headers == null || hasOnlyKey
                         ? headers
                         : new Instructions(stream, subject, key, headers).forPartition(number));
+    }
+
+    /** The given message with this subject and these headers. */
+    public StreamMessage applyTo(StreamMessage given) {
+        return new StreamMessage(subject, headers, given.body(), given.timeouts(), given.isRepeat());
     }
 
     /** The headers by which a publisher instructs the stream. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.client.ErrorCodes;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
@@ -20,7 +21,6 @@ import org.springframework.util.StringUtils;
  */
 public final class ReadOrder {
     private static final Logger log = LoggerFactory.getLogger(ReadOrder.class);
-    private static final int CONSUMER_NOT_FOUND = 10014;
 
     /** How far a reader has come. */
     public interface Progress {
@@ -46,7 +46,7 @@ public final class ReadOrder {
             try {
                 return hasFinished(connection.jetStreamManagement(options).getConsumerInfo(stream, consumer), sequence);
             } catch (JetStreamApiException e) {
-                if (e.getApiErrorCode() == CONSUMER_NOT_FOUND) {
+                if (e.getApiErrorCode() == ErrorCodes.CONSUMER_NOT_FOUND) {
                     return ifMissing;
                 }
                 throw e;

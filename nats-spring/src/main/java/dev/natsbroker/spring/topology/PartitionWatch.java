@@ -1,7 +1,6 @@
 package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.PartitionRoutes;
@@ -60,7 +59,7 @@ final class PartitionWatch {
 
     private void check(Connection connection, String stream) {
         JetStreamOptions options = connections.getJetStreamOptions();
-        PartitionRoutes routes = Producers.routesOf(connection);
+        PartitionRoutes routes = connections.producerOf(connection).partitions().routes();
         try {
             Partitioning changed = hasChanged(new PartitionLookup(connection, options), routes, stream)
                     ? new PartitionProvisioning(connection, options, provision).resume(stream, 0)

@@ -3,7 +3,6 @@ package dev.natsbroker.spring.topology;
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionException;
@@ -307,9 +306,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
     }
 
     private PartitionRoutes routesOf(Connection connection) {
-        return Producers.of(connection, connectionFactory.getJetStreamOptions())
-                .partitions()
-                .routes();
+        return connectionFactory.producerOf(connection).partitions().routes();
     }
 
     private List<String> partitionsOf(Connection connection, PartitionProvisioning streams, String name) {

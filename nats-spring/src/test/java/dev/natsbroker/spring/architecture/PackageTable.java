@@ -18,7 +18,7 @@ final class PackageTable {
         row("");
         row("support.converter");
         row("support", "support.converter");
-        row("partition", "support");
+        row("partition", "support", "client");
         row("client.wire", "support");
         row("client", "support");
         row("client.producer", "support");

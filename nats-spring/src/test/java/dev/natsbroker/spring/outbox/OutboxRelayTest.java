@@ -11,7 +11,6 @@ import dev.natsbroker.spring.FixedConnectionFactory;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.observation.SendContext;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.table.Columns;
@@ -172,7 +171,7 @@ class OutboxRelayTest extends OutboxFixture {
         // when
         new Round(
                         table.load(List.of(1L, 2L)),
-                        new RowPublisher(Producers.of(connections.getConnection()), LIMIT, TraceScope.NONE),
+                        new RowPublisher(connections.producerOf(connections.getConnection()), LIMIT, TraceScope.NONE),
                         outcomes,
                         () -> checks.getAndIncrement() == 0)
                 .run(NatsClock.system());

@@ -243,7 +243,10 @@ final class MovedPublishes {
         Headers headers =
                 id == null ? given.headers() : new Headers(given.headers()).put(NatsJetStreamConstants.MSG_ID_HDR, id);
         try {
-            ledger.address(publish, given.as(PartitionedMessage.of(stream, given.subject(), headers)), stream);
+            ledger.address(
+                    publish,
+                    PartitionedMessage.of(stream, given.subject(), headers).applyTo(given),
+                    stream);
         } catch (IllegalArgumentException e) {
             ledger.giveUp(publish, PublishFailure.unsent(e), now);
             return;

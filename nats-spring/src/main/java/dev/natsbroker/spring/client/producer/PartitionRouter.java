@@ -65,11 +65,6 @@ public final class PartitionRouter {
                 .partitions();
     }
 
-    /** How the stream of this name is partitioned, as the server says; null if it is not. */
-    public @Nullable Partitioning find(String stream) throws IOException, JetStreamApiException {
-        return server.find(stream);
-    }
-
     public PartitionRoutes routes() {
         return routes;
     }
@@ -118,7 +113,8 @@ public final class PartitionRouter {
         }
         try {
             return new Routed(
-                    message.as(PartitionedMessage.of(stream, message.subject(), message.headers())),
+                    PartitionedMessage.of(stream, message.subject(), message.headers())
+                            .applyTo(message),
                     stream,
                     false,
                     null);

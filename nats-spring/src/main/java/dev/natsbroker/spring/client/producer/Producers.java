@@ -15,7 +15,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the one {@link Producer} of a connection, so that all who publish on it share one order. Thread-safe. */
+/**
+ * Finds the one {@link Producer} of a connection, so that all who publish on it share one order. Code that has the connection's factory asks that
+ * instead. Thread-safe.
+ *
+ * <p>Design note: an application may implement the factory itself, and parts of the API are given only a connection.
+ */
 public final class Producers {
     private static final Map<Connection, Producer> ALL = new ConcurrentHashMap<>();
 
@@ -27,11 +32,6 @@ public final class Producers {
     }
 
     /** The producer of a connection; one with the default settings if the application has made the connection itself. */
-    public static Producer of(Connection connection) {
-        return of(connection, JetStreamOptions.defaultOptions());
-    }
-
-    /** The same, for a caller that knows the connection's JetStream domain. */
     public static Producer of(Connection connection, JetStreamOptions options) {
         Producer present = ALL.get(connection);
         if (present != null) {

@@ -74,6 +74,7 @@ public record PackOrigin(
         }
     }
 
+    /** Waits in real time, as the requests of jnats do. */
     private void await(List<Future<Message>> confirmations, Duration timeout)
             throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + timeout.toNanos();

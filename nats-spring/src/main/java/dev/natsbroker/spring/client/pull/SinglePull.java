@@ -21,7 +21,9 @@ public final class SinglePull implements AutoCloseable {
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final Subscription inbox;
+    /** In real time, as the server's timer for the request. */
     private long deadlineNanos;
+
     private long messagesLeft;
     private long bytesLeft;
 

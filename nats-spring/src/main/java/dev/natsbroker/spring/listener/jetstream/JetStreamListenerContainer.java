@@ -1,7 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.StreamPosition;
@@ -221,7 +220,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     private ListenerLag currentLag() {
         Connection connection = getConnectionFactory().getConnectionIfPresent();
         if (!hasRun && connection != null) {
-            Producers.partitionedStreamsOf(connection).stream()
+            getConnectionFactory().producerOf(connection).partitions().routes().all().stream()
                     .filter(each -> each.stream().equals(consumer.stream()))
                     .forEach(each -> lag.follow(each.streams()));
         }
