@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.core.StreamMessageSpec;
 import dev.natsbroker.spring.reactive.ReactiveJetStreamOperations;
 import io.nats.client.Connection;
 import io.nats.client.api.PublishAck;
@@ -16,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.messaging.support.MessageBuilder;
 import reactor.core.publisher.Flux;
 
 /** Asynchronous publishes are stored in the order of their calls, and none is left behind. */
@@ -47,6 +51,50 @@ class PublishOrderTest {
         }
 
         assertInOrder(sent);
+    }
+
+    @Test
+    void shouldPauseAKeyOnlyInTheStreamThatHasRefusedIt() {
+        try (ConfigurableApplicationContext context = run(TestServer.shared(), "PAUSED")) {
+            run(TestServer.shared(), "UNPAUSED").close();
+            JetStreamOperations jetStream = context.getBean(JetStreamOperations.class);
+
+            List<CompletableFuture<PublishAck>> sent = Stream.of(
+                            jetStream.to("PAUSED.a"),
+                            jetStream.to("PAUSED.b").expectedLastSequence(99),
+                            jetStream.to("PAUSED.c"),
+                            jetStream.to("UNPAUSED.a"))
+                    .map(message -> message.key("ann")
+                            .onFailure(StreamMessageSpec.OnFailure.PAUSE_KEY)
+                            .publishAsync())
+                    .toList();
+
+            assertThat(sent)
+                    .map(each -> each.handle((ack, failure) -> failure == null).join())
+                    .containsExactly(true, false, false, true);
+            jetStream.resumeKey("ann");
+            assertThat(jetStream.to("PAUSED.b").key("ann").publish().getSeqno()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void shouldLetAReactivePublishFailAlone() {
+        try (ConfigurableApplicationContext context = run(TestServer.shared(), "ALONE")) {
+            ReactiveJetStreamOperations reactive = context.getBean(ReactiveJetStreamOperations.class);
+
+            List<Long> sequences = Flux.range(0, 200)
+                    .map(i -> MessageBuilder.withPayload("x")
+                            .setHeader(NatsHeaders.MESSAGE_KEY, "ann")
+                            .setHeader("Nats-Expected-Stream", i == 5 ? "OTHER" : "ALONE")
+                            .build())
+                    .flatMapSequential(
+                            message -> reactive.publish("ALONE.a", message).onErrorComplete())
+                    .map(PublishAck::getSeqno)
+                    .collectList()
+                    .block(LIMIT);
+
+            assertThat(sequences).hasSize(199).isSorted();
+        }
     }
 
     @Test
