@@ -1,8 +1,8 @@
 package dev.natsbroker.autoconfigure.health;
 
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
-import dev.natsbroker.spring.core.DeniedSubjects;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;

@@ -3,6 +3,8 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.ReaderWatch;
 import dev.natsbroker.spring.client.SocketCheck;
+import dev.natsbroker.spring.core.connection.ConnectionErrors;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Options;
@@ -142,7 +144,7 @@ final class Connector {
 
     private Connection connect(Options current) {
         ConnectionErrors errors =
-                new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer, denied);
+                new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer, this::onServerError);
         Options.Builder own = ClientOptions.copyOf(current).errorListener(errors);
         if (SocketCheck.passes()) {
             own.dataPortType(FilteringDataPort.typeFor(current));
@@ -162,6 +164,11 @@ final class Connector {
             Thread.currentThread().interrupt();
             throw new NatsConnectionException("Interrupted while connecting to " + servers(current), e);
         }
+    }
+
+    private void onServerError(Connection connection, String error) {
+        SubscriptionPermission.onError(connection, error);
+        denied.onError(connection, error);
     }
 
     private static String servers(Options options) {

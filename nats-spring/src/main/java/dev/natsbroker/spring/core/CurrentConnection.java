@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.core.connection.ConnectionEvents;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.Options;

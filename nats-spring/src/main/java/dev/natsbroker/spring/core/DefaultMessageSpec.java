@@ -5,6 +5,7 @@ import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
 import io.nats.client.Connection;

@@ -6,6 +6,11 @@ import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.client.producer.PublishCounts;
+import dev.natsbroker.spring.core.connection.ConnectionCloser;
+import dev.natsbroker.spring.core.connection.ConnectionEvents;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
+import dev.natsbroker.spring.core.connection.ExitWatch;
+import dev.natsbroker.spring.core.connection.Preparations;
 import dev.natsbroker.spring.event.NatsConnectionEvent;
 import dev.natsbroker.spring.event.NatsSlowConsumerEvent;
 import dev.natsbroker.spring.partition.PartitionRoutes;
@@ -47,7 +52,7 @@ public final class DefaultNatsConnectionFactory
     private final String name;
     private final ConnectionSettings settings;
     private final JetStreamOptions jetStreamOptions;
-    private final ConnectionEvents events = new ConnectionEvents(this, this::renew);
+    private final ConnectionEvents events;
     private final DeniedSubjects denied = new DeniedSubjects(this::getClock);
     private final ConnectionCloser closer;
     private final CurrentConnection current;
@@ -82,6 +87,7 @@ public final class DefaultNatsConnectionFactory
         this.name = name;
         this.jetStreamOptions = jetStreamOptions;
         this.settings = settings;
+        this.events = new ConnectionEvents(this, name, this::renew);
         this.closer = new ConnectionCloser(name, settings.drainTimeout());
         this.preparations = new Preparations(settings.waitTimeout());
         this.current = new CurrentConnection(name, options, settings.retryDelay(), events, denied, this::adopt);
@@ -204,7 +210,7 @@ public final class DefaultNatsConnectionFactory
 
     @Override
     public Preparation prepare() {
-        return preparations.announce();
+        return preparations.announce()::accept;
     }
 
     @Override

@@ -13,6 +13,7 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_TARGET
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;

@@ -2,8 +2,10 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
+import dev.natsbroker.spring.client.pull.ConsumerFetch;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.BaseConsumeOptions;
 import io.nats.client.JetStreamApiException;

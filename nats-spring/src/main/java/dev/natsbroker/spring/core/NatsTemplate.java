@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

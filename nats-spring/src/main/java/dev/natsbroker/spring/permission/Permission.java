@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.permission;
 
-import dev.natsbroker.spring.core.DeniedSubjects;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.topology.SubjectFilters;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.permission;
 
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.core.DeniedSubjects;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.permission.Permission.Need;
 import java.util.ArrayList;
 import java.util.Comparator;

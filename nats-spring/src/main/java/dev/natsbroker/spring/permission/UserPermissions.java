@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.permission;
 
 import dev.natsbroker.spring.config.ListenerOperation;
-import dev.natsbroker.spring.core.DeniedSubjects;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.permission.Permission.Need;
 import dev.natsbroker.spring.topology.Provision;

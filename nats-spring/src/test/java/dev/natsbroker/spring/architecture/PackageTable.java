@@ -26,7 +26,8 @@ final class PackageTable {
         row("observation");
         row("change");
         row("event", "support");
-        row("core", "event", "observation", "support", "support.converter");
+        row("core.connection", "event", "support");
+        row("core", "core.connection", "event", "observation", "support", "support.converter");
         row("bucket", "core");
         row("kv", "bucket", "topology", "core", "support", "support.converter");
         row("object", "bucket", "core", "support.converter");
@@ -92,6 +93,7 @@ final class PackageTable {
                 "support.converter");
         row(
                 "permission",
+                "core.connection",
                 "config",
                 "listener.kv",
                 "listener.jetstream",

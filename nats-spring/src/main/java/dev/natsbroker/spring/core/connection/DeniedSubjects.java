@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.support.Denials;
@@ -10,16 +10,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The subjects that the server has denied to the user of a connection. It reports each only to the connection's error listener, so the sender of an
  * acknowledgement notices nothing, and that of a request only a timeout. Thread-safe.
- *
- * @hidden
  */
-@API(status = API.Status.INTERNAL)
 public final class DeniedSubjects {
 
     /** The numbers of a delivery, and the secret of an owned inbox. */
@@ -38,11 +34,11 @@ public final class DeniedSubjects {
     private final Map<String, Occurrence> publishes = new LinkedHashMap<>();
     private final Map<String, Occurrence> subscriptions = new LinkedHashMap<>();
 
-    DeniedSubjects(Supplier<NatsClock> clock) {
+    public DeniedSubjects(Supplier<NatsClock> clock) {
         this.clock = clock;
     }
 
-    synchronized void onError(Connection connection, String error) {
+    public synchronized void onError(Connection connection, String error) {
         note(publishes, Denials.publishSubjectIn(error), connection);
         note(subscriptions, Denials.subscriptionSubjectIn(error), connection);
     }

@@ -1,14 +1,14 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 /**
  * Cancels a wait when the JVM shuts down. Spring closes a context only after it has started, so a startup that waits for a server would delay
  * a SIGTERM for its entire timeout.
  */
-final class ExitWatch {
+public final class ExitWatch {
     private ExitWatch() {}
 
     /** Runs {@code wait}, and calls {@code cancel} if the JVM begins to exit before that returns. */
-    static void during(Runnable wait, Runnable cancel) {
+    public static void during(Runnable wait, Runnable cancel) {
         Thread hook = new Thread(cancel, "nats-exit-watch");
         try {
             Runtime.getRuntime().addShutdownHook(hook);

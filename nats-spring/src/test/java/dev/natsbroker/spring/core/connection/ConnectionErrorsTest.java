@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.Statistics;
@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 class ConnectionErrorsTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final ConnectionErrors errors =
-            new ConnectionErrors("default", null, dropped -> {}, new DeniedSubjects(NatsClock::system));
+    private final ConnectionErrors errors = new ConnectionErrors("default", null, dropped -> {}, (source, error) -> {});
     private Status status = Status.RECONNECTING;
     private long reconnects;
 

@@ -1,9 +1,15 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.support;
 
 import java.util.Arrays;
+import org.apiguardian.api.API;
 
-/** Expands the {@code {name}} placeholders of a subject. */
-final class SubjectTemplate {
+/**
+ * Expands the {@code {name}} placeholders of a subject.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public final class SubjectTemplate {
     private SubjectTemplate() {}
 
     /**
@@ -11,7 +17,7 @@ final class SubjectTemplate {
      *
      * @throws IllegalArgumentException if the number of values does not match the placeholders, or a value is not a single token
      */
-    static String expand(String template, Object... variables) {
+    public static String expand(String template, Object... variables) {
         if (variables.length == 0 && template.indexOf('{') < 0) {
             return template;
         }
@@ -36,7 +42,7 @@ final class SubjectTemplate {
      *
      * @throws IllegalArgumentException if it has wildcards
      */
-    static String requireNoWildcards(String subject) {
+    public static String requireNoWildcards(String subject) {
         int last = subject.length() - 1;
         for (int i = 0; i <= last; i++) {
             char c = subject.charAt(i);

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 import dev.natsbroker.spring.client.wire.ConnectionName;
 import dev.natsbroker.spring.support.Secrets;
@@ -10,6 +10,7 @@ import io.nats.client.Message;
 import io.nats.client.support.Status;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,13 +21,13 @@ import org.slf4j.LoggerFactory;
  * connecting failed, while the cause is reported here. If the application's options have an error listener, it receives the errors instead of
  * the log. Thread-safe.
  */
-final class ConnectionErrors implements ErrorListener, ConnectionName {
-    private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
+public final class ConnectionErrors implements ErrorListener, ConnectionName {
+    private static final Logger log = LoggerFactory.getLogger(ConnectionEvents.LOGGER);
 
     private final String name;
     private final @Nullable ErrorListener application;
     private final LongConsumer onSlowConsumer;
-    private final DeniedSubjects denied;
+    private final BiConsumer<Connection, String> onServerError;
     private volatile @Nullable Exception lastException;
     private volatile boolean established;
     /** The current outage, identified by the number of earlier connects, and the reasons why its reconnect attempts failed. */
@@ -34,12 +35,15 @@ final class ConnectionErrors implements ErrorListener, ConnectionName {
 
     private final Set<String> reasons = ConcurrentHashMap.newKeySet();
 
-    ConnectionErrors(
-            String name, @Nullable ErrorListener application, LongConsumer onSlowConsumer, DeniedSubjects denied) {
+    public ConnectionErrors(
+            String name,
+            @Nullable ErrorListener application,
+            LongConsumer onSlowConsumer,
+            BiConsumer<Connection, String> onServerError) {
         this.name = name;
         this.application = application;
         this.onSlowConsumer = onSlowConsumer;
-        this.denied = denied;
+        this.onServerError = onServerError;
     }
 
     @Override
@@ -48,19 +52,17 @@ final class ConnectionErrors implements ErrorListener, ConnectionName {
     }
 
     /** Starts reporting exceptions; earlier ones are reported as part of the failed connection attempt. */
-    void connectionEstablished() {
+    public void connectionEstablished() {
         established = true;
     }
 
-    @Nullable
-    Exception lastException() {
+    public @Nullable Exception lastException() {
         return lastException;
     }
 
     @Override
     public void errorOccurred(Connection connection, String error) {
-        SubscriptionPermission.onError(connection, error);
-        denied.onError(connection, error);
+        onServerError.accept(connection, error);
         if (application != null) {
             application.errorOccurred(connection, error);
         } else {

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 import dev.natsbroker.spring.client.producer.Producer;
 import io.nats.client.Connection;
@@ -11,20 +11,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Drains and closes connections. Calls block. Thread-safe. */
-final class ConnectionCloser {
-    private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
+public final class ConnectionCloser {
+    private static final Logger log = LoggerFactory.getLogger(ConnectionEvents.LOGGER);
 
     private final String name;
     private final Duration drainTimeout;
 
     /** {@code drainTimeout} is the maximum time to wait; zero to not wait. */
-    ConnectionCloser(String name, Duration drainTimeout) {
+    public ConnectionCloser(String name, Duration drainTimeout) {
         this.name = name;
         this.drainTimeout = drainTimeout;
     }
 
     /** Draining ends the subscription for acknowledgements, so the producer is closed first. */
-    void close(Connection open, Producer producer) {
+    public void close(Connection open, Producer producer) {
         try {
             int abandoned = producer.close(drainTimeout);
             if (abandoned > 0) {

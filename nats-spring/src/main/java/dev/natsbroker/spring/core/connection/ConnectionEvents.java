@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 import dev.natsbroker.spring.event.NatsConnectionEvent;
 import dev.natsbroker.spring.event.NatsSlowConsumerEvent;
@@ -12,29 +12,34 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Logs the connection events of a factory and publishes them to the application. Thread-safe once the publisher is set. */
-final class ConnectionEvents implements ConnectionListener {
-    private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
+public final class ConnectionEvents implements ConnectionListener {
+    /** Applications set the level of these lines by the name of the factory. */
+    static final String LOGGER = "dev.natsbroker.spring.core.DefaultNatsConnectionFactory";
 
-    private final NatsConnectionFactory factory;
+    private static final Logger log = LoggerFactory.getLogger(LOGGER);
+
+    private final Object factory;
+    private final String name;
     private final Consumer<Connection> onClosed;
     private ApplicationEventPublisher publisher = event -> {};
 
     /** {@code onClosed} is notified of a closed connection before the application does. */
-    ConnectionEvents(NatsConnectionFactory factory, Consumer<Connection> onClosed) {
+    public ConnectionEvents(Object factory, String name, Consumer<Connection> onClosed) {
         this.factory = factory;
+        this.name = name;
         this.onClosed = onClosed;
     }
 
-    void setPublisher(ApplicationEventPublisher publisher) {
+    public void setPublisher(ApplicationEventPublisher publisher) {
         this.publisher = publisher;
     }
 
-    void connected(Connection connection) {
+    public void connected(Connection connection) {
         publish(connection, Events.CONNECTED, connection.getConnectedUrl());
     }
 
-    void slowConsumer(long dropped) {
-        publisher.publishEvent(new NatsSlowConsumerEvent(factory, factory.getName(), dropped));
+    public void slowConsumer(long dropped) {
+        publisher.publishEvent(new NatsSlowConsumerEvent(factory, name, dropped));
     }
 
     @Override
@@ -45,8 +50,7 @@ final class ConnectionEvents implements ConnectionListener {
 
     @Override
     public void connectionEvent(Connection source, Events type, Long time, String uri) {
-        log.info(
-                "NATS connection '{}' {} {}", factory.getName(), type.getEvent(), uri == null ? "" : Secrets.hide(uri));
+        log.info("NATS connection '{}' {} {}", name, type.getEvent(), uri == null ? "" : Secrets.hide(uri));
         if (type == Events.CLOSED) {
             onClosed.accept(source);
         }
@@ -55,7 +59,7 @@ final class ConnectionEvents implements ConnectionListener {
 
     private void publish(Connection source, Events type, @Nullable String serverUrl) {
         try {
-            publisher.publishEvent(new NatsConnectionEvent(factory, factory.getName(), type, serverUrl, source));
+            publisher.publishEvent(new NatsConnectionEvent(factory, name, type, serverUrl, source));
         } catch (RuntimeException e) {
             log.error("A listener of NATS connection events failed on {}", type.name(), e);
         }

@@ -1,9 +1,8 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.client.pull;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
-import dev.natsbroker.spring.client.pull.SinglePull;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.partition.ReadableStreams;
@@ -21,8 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@link JetStreamOperations#fetch}, from a stream or from all its partitions. Owned by the calling thread. */
-final class ConsumerFetch {
+/** One call of {@code JetStreamOperations.fetch}, from a stream or from all its partitions. Owned by the calling thread. */
+public final class ConsumerFetch {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Connection connection;
@@ -33,15 +32,15 @@ final class ConsumerFetch {
     private @Nullable Exception failure;
 
     /** @param turn differs between calls, so that each partition is asked first in turn */
-    ConsumerFetch(Connection connection, String consumer, int turn, NatsClock clock) {
+    public ConsumerFetch(Connection connection, String consumer, int turn, NatsClock clock) {
         this.connection = connection;
         this.consumer = consumer;
         this.turn = turn;
         this.clock = clock;
     }
 
-    /** Throws what the client library does, as a {@link ConnectionCallback} may. */
-    List<Message> from(String stream, PullRequestOptions request) throws Exception {
+    /** Throws what the client library does, as a {@code ConnectionCallback} may. */
+    public List<Message> from(String stream, PullRequestOptions request) throws Exception {
         PartitionLookup server = new PartitionLookup(connection, JetStreamApi.optionsOf(connection));
         Partitioning successor = server.findSuccessor(stream);
         if (successor != null) {

@@ -1,16 +1,17 @@
-package dev.natsbroker.spring.core;
+package dev.natsbroker.spring.core.connection;
 
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Blocks callers of a new connection until the declared streams and listeners are set up. Otherwise the application's first messages could
  * overtake its own subscriptions. Thread-safe.
  */
-final class Preparations {
+public final class Preparations {
     private static final ThreadLocal<Boolean> PREPARES = new ThreadLocal<>();
 
     private final Duration limit;
@@ -19,12 +20,13 @@ final class Preparations {
     private volatile long deadline;
 
     /** {@code limit} is the maximum time that callers are blocked, measured from when the connection is established. */
-    Preparations(Duration limit) {
+    public Preparations(Duration limit) {
         this.limit = limit;
         this.deadline = System.nanoTime();
     }
 
-    Preparation announce() {
+    /** Returns what runs the announced work. */
+    public Consumer<Runnable> announce() {
         CountDownLatch over = new CountDownLatch(1);
         pending.add(over);
         return work -> {
@@ -40,11 +42,11 @@ final class Preparations {
     }
 
     /** Starts the timeout; called when the connection is established. */
-    void begin() {
+    public void begin() {
         deadline = System.nanoTime() + limit.toNanos();
     }
 
-    void await() {
+    public void await() {
         if (pending.isEmpty() || PREPARES.get() != null) {
             return;
         }
