@@ -63,7 +63,14 @@ final class PackageTable {
                 "core",
                 "support");
         row(
+                "listener.jetstream.partition",
+                "listener.jetstream.consumer",
+                "listener.jetstream.handling",
+                "topology",
+                "core");
+        row(
                 "listener.jetstream",
+                "listener.jetstream.partition",
                 "listener.jetstream.deadletter",
                 "listener.jetstream.consumer",
                 "listener.jetstream.source",

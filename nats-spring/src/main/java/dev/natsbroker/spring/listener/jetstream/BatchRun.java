@@ -90,7 +90,7 @@ final class BatchRun {
         } catch (RepeatedMessagesException e) {
             repeatWithout(part, 0, e.indexes());
         } catch (BatchFailureException e) {
-            if (SchemaWait.isIncoming(e) && some.deliveries().get(0).intake().isOrdered()) {
+            if (SchemaWait.isIncoming(e) && some.deliveries().get(0).consumer().isOrdered()) {
                 // No message may overtake the one that lacks its schema.
                 failedAsWhole(part, e, transactions.hasRolledBack());
             } else {

@@ -11,6 +11,7 @@ import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterSender;
 import dev.natsbroker.spring.listener.jetstream.deadletter.MaxDeliveriesWatch;
 import dev.natsbroker.spring.listener.jetstream.deadletter.ServerDeadLetters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.partition.PartitionCheck;
 import dev.natsbroker.spring.listener.jetstream.source.Capacity;
 import dev.natsbroker.spring.listener.jetstream.source.MessageSource;
 import dev.natsbroker.spring.listener.jetstream.source.OrderedSource;
@@ -78,7 +79,7 @@ final class ConsumerFeed implements Recovery.Target {
     private final Connection connection;
     private final ConsumerProvisioner provisioner;
     private final Failures failures;
-    private final Intake intake;
+    private final ConsumerState state;
     private final StreamPosition position;
     private final boolean batches;
     private final @Nullable DeadLetterSender deadLetters;
@@ -134,12 +135,19 @@ final class ConsumerFeed implements Recovery.Target {
                 parts.counters(),
                 parts.failedMessages(),
                 parts.clock());
-        this.intake = new Intake(
+        this.state = new ConsumerState(
                 parts,
                 failures,
                 position,
                 new OfOtherReleases(),
-                partition == null ? null : new PartitionCheck(parts, partition.of(), partition.number()));
+                partition == null
+                        ? null
+                        : new PartitionCheck(
+                                JetStreamConsumption.partitionRules(consumer, settings),
+                                parts.counters(),
+                                parts.clock(),
+                                partition.of(),
+                                partition.number()));
     }
 
     ConsumerSettings consumer() {
@@ -208,7 +216,7 @@ final class ConsumerFeed implements Recovery.Target {
 
     private void open(MessageSource opened) {
         source = opened;
-        intake.moveTo(Intake.State.RECEIVING);
+        state.moveTo(ConsumerState.Admission.RECEIVING);
         try {
             opened.open();
         } catch (RuntimeException e) {
@@ -221,7 +229,7 @@ final class ConsumerFeed implements Recovery.Target {
         ConsumerConfiguration configuration = info.getConsumerConfiguration();
         boolean isOneAtATime = consumer.orderByKey() && MessageKeyOrder.maxAckPendingOf(configuration) == 1;
         if (batches && !isOneAtATime) {
-            BatchLimits.check(info, settings);
+            settings.batchLimits().check(info);
         }
         consumerWatch.begin(info);
         waiting.open(info);
@@ -230,7 +238,7 @@ final class ConsumerFeed implements Recovery.Target {
         failures.setMaxDeliver(configuration.getMaxDeliver());
         ackWait = Collections.min(ackWaits(configuration));
         deliverSubject = configuration.getDeliverSubject();
-        intake.use(configuration, Collections.max(ackWaits(configuration)));
+        state.use(configuration, Collections.max(ackWaits(configuration)));
     }
 
     /** Adapts to what another release or an operator has changed. */
@@ -278,7 +286,7 @@ final class ConsumerFeed implements Recovery.Target {
     /** Keeps further messages from the handlers at once; {@link #close} must follow. */
     void hold() {
         if (source != null) {
-            shared.handling().hold(intake);
+            shared.handling().hold(state);
         }
     }
 
@@ -290,9 +298,9 @@ final class ConsumerFeed implements Recovery.Target {
             MessageSource open = source;
             source = null;
             if (open != null) {
-                shared.handling().hold(intake);
+                shared.handling().hold(state);
                 open.close();
-                intake.giveBack();
+                state.giveBack();
                 waiting.close();
             }
         } finally {
@@ -397,7 +405,7 @@ final class ConsumerFeed implements Recovery.Target {
         }
         String holdup = waiting.problem();
         String ofSource = holdup == null ? open.problem() : holdup;
-        return ofSource == null ? intake.problem() : ofSource;
+        return ofSource == null ? state.problem() : ofSource;
     }
 
     /** The name of the ordered consumer in use; null if there is none. */
@@ -406,7 +414,7 @@ final class ConsumerFeed implements Recovery.Target {
         return source instanceof OrderedSource ordered ? ordered.name() : null;
     }
 
-    private final class OfOtherReleases implements Intake.OtherReleases {
+    private final class OfOtherReleases implements ConsumerState.OtherReleases {
         @Override
         public boolean takeUnasked(Delivery delivery) {
             return waiting.takeIfUnasked(delivery.message());
@@ -428,12 +436,12 @@ final class ConsumerFeed implements Recovery.Target {
     private final class Incoming implements MessageSource.Sink {
         @Override
         public boolean accept(Message message) {
-            return shared.handling().accept(intake, message);
+            return shared.handling().accept(state, message);
         }
 
         @Override
         public boolean acceptAll(List<Message> messages) {
-            return shared.handling().acceptAll(intake, messages);
+            return shared.handling().acceptAll(state, messages);
         }
 
         @Override

@@ -27,7 +27,6 @@ final class Failures {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
 
     private static final List<Class<? extends Throwable>> RETRY_LATER = List.of(RetryLaterException.class);
-    static final Duration KEPT_DELAY = Duration.ofMinutes(1);
 
     private final String listener;
     private final JetStreamErrorHandler errorHandler;
@@ -238,7 +237,7 @@ final class Failures {
                     deletesTerminated ? "Its stream would delete it" : "It is in the wrong partition",
                     failure);
         }
-        delivery.nak(KEPT_DELAY);
+        delivery.nak(FailedMessages.KEPT_DELAY);
     }
 
     /** The message is redelivered until its dead letter can be published. */

@@ -7,6 +7,8 @@ import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamNotFoundException;
 import dev.natsbroker.spring.core.StreamPosition;
+import dev.natsbroker.spring.listener.jetstream.partition.PartitionRules;
+import dev.natsbroker.spring.listener.jetstream.partition.StreamFinder;
 import dev.natsbroker.spring.listener.jetstream.source.Capacity;
 import dev.natsbroker.spring.listener.jetstream.source.PullShares;
 import dev.natsbroker.spring.partition.PartitionFollower;
@@ -42,6 +44,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     private final JetStreamConsumption.Parts parts;
     private final ConsumerFeed.Shared shared;
     private final StreamFinder finder;
+    private final PartitionRules rules;
     private final PartitionLookup server;
     private final PartitionFollower follower;
     private final PullShares shares;
@@ -72,10 +75,11 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
                 parts.counters().inFlight);
         this.parts = parts;
         this.shared = new ConsumerFeed.Shared(parts, connection, handlers, handling, capacity, this);
+        this.rules = JetStreamConsumption.partitionRules(parts.consumer(), parts.settings());
         this.finder = new StreamFinder(
                 connection,
                 parts.consumer().stream(),
-                parts.streams(),
+                parts.streams()::find,
                 parts.settings().jetStreamOptions());
         this.server = new PartitionLookup(connection, settings.jetStreamOptions());
         this.follower = new PartitionFollower(
@@ -210,7 +214,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     }
 
     private void checkDeadLetters(List<String> consumed, List<String> captured, List<Partitioning> partitioned) {
-        PartitionRules.checkDeadLetters(partitioned, consumed, captured, parts.consumer(), parts.settings());
+        rules.checkDeadLetters(partitioned, consumed, captured);
     }
 
     private void replaceBy(@Nullable Partitioning partitioning) {
@@ -231,10 +235,10 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     }
 
     private List<ConsumerFeed> feedsOf(Partitioning partitioning) {
-        PartitionRules.check(partitioning, parts.consumer(), parts.settings());
+        rules.check(partitioning);
         if (parts.settings().deadLetterSubject() != null) {
             checkDeadLetters(partitioning.streams(), partitioning.filters(), server.allIfDisclosed());
-            PartitionRules.checkDeadLetterStream(partitioning, parts.consumer(), parts.settings(), finder);
+            rules.checkDeadLetterStream(partitioning, finder);
         }
         if (parts.consumer().deliverPolicy() == DeliverPolicy.New) {
             beginAddedPartitions(partitioning);

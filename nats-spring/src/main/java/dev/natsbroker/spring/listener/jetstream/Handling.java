@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.listener.jetstream.Intake.State;
+import dev.natsbroker.spring.listener.jetstream.ConsumerState.Admission;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
 import dev.natsbroker.spring.listener.jetstream.handling.Settlement;
@@ -80,25 +80,25 @@ final class Handling implements Worker.WorkerListener {
         workers.forEach(executor::execute);
     }
 
-    /** Starts holding the messages of a consumer, including queued ones, unless they {@linkplain Intake#mustStay must be handled here}. */
-    void hold(Intake intake) {
+    /** Starts holding the messages of a consumer, including queued ones, unless they {@linkplain ConsumerState#mustStay must be handled here}. */
+    void hold(ConsumerState consumer) {
         admission.lock();
         try {
-            intake.moveTo(State.HOLDING);
-            queue.removeIf(delivery -> delivery.intake() == intake && !intake.mustStay(delivery))
-                    .forEach(intake::park);
+            consumer.moveTo(Admission.HOLDING);
+            queue.removeIf(delivery -> delivery.consumer() == consumer && !consumer.mustStay(delivery))
+                    .forEach(consumer::park);
         } finally {
             admission.unlock();
         }
     }
 
-    private void park(Intake intake, List<ListenerDelivery> deliveries) {
+    private void park(ConsumerState consumer, List<ListenerDelivery> deliveries) {
         List<ListenerDelivery> staying = new ArrayList<>();
         for (ListenerDelivery delivery : deliveries) {
-            if (intake.mustStay(delivery)) {
+            if (consumer.mustStay(delivery)) {
                 staying.add(delivery);
             } else {
-                intake.park(delivery);
+                consumer.park(delivery);
             }
         }
         queue.addAll(staying);
@@ -109,7 +109,7 @@ final class Handling implements Worker.WorkerListener {
      *
      * @return false if the queue is full and the source can get the message again
      */
-    boolean accept(Intake intake, Message message) {
+    boolean accept(ConsumerState consumer, Message message) {
         if (!message.isJetStream()) {
             log.warn(
                     "Listener '{}' ignores a message on '{}' that its consumer has not delivered; publish to a subject of its stream",
@@ -117,35 +117,35 @@ final class Handling implements Worker.WorkerListener {
                     message.getSubject());
             return true;
         }
-        if (room != null && !isRoom(intake, room)) {
+        if (room != null && !isRoom(consumer, room)) {
             return false;
         }
-        admit(intake, List.of(message));
+        admit(consumer, List.of(message));
         return true;
     }
 
     /** Accepts the messages of a pack, like {@link #accept}. */
-    boolean acceptAll(Intake intake, List<Message> messages) {
-        if (room == null || (intake.state() == State.RECEIVING && room.tryAcquire(messages.size()))) {
-            admit(intake, messages);
+    boolean acceptAll(ConsumerState consumer, List<Message> messages) {
+        if (room == null || (consumer.admission() == Admission.RECEIVING && room.tryAcquire(messages.size()))) {
+            admit(consumer, messages);
             return true;
         }
-        return messages.stream().allMatch(message -> accept(intake, message));
+        return messages.stream().allMatch(message -> accept(consumer, message));
     }
 
-    private void admit(Intake intake, List<Message> messages) {
-        List<ListenerDelivery> deliveries = intake.deliveriesOf(messages);
+    private void admit(ConsumerState consumer, List<Message> messages) {
+        List<ListenerDelivery> deliveries = consumer.deliveriesOf(messages);
         counters.received.add(deliveries.size());
         admission.lock();
         try {
-            State now = intake.state();
-            if (now == State.CLOSED && acknowledged) {
+            Admission now = consumer.admission();
+            if (now == Admission.CLOSED && acknowledged) {
                 deliveries.forEach(ListenerDelivery::giveBack);
                 return;
             }
             counters.inFlight.addAndGet(deliveries.size());
-            if (now == State.HOLDING) {
-                park(intake, deliveries);
+            if (now == Admission.HOLDING) {
+                park(consumer, deliveries);
             } else {
                 queue.addAll(deliveries);
             }
@@ -155,9 +155,9 @@ final class Handling implements Worker.WorkerListener {
     }
 
     /** Waits for capacity while the container is receiving. When it stops, no more messages follow, and the server will not redeliver this one. */
-    private boolean isRoom(Intake intake, Room permits) {
+    private boolean isRoom(ConsumerState consumer, Room permits) {
         try {
-            while (intake.state() == State.RECEIVING) {
+            while (consumer.admission() == Admission.RECEIVING) {
                 if (permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
                     return true;
                 }
@@ -200,9 +200,9 @@ final class Handling implements Worker.WorkerListener {
     /** When the oldest of the messages that are queued or in progress was stored; {@link Instant#MAX} if there is none. */
     Instant oldestHeld() {
         List<ListenerDelivery> candidates = new ArrayList<>();
-        Set<Intake> seen = new HashSet<>();
+        Set<ConsumerState> seen = new HashSet<>();
         queue.snapshot().stream()
-                .filter(delivery -> seen.add(delivery.intake()))
+                .filter(delivery -> seen.add(delivery.consumer()))
                 .forEach(candidates::add);
         workers.forEach(worker -> worker.forEachHeld(candidates::add));
         return candidates.stream()
@@ -272,8 +272,8 @@ final class Handling implements Worker.WorkerListener {
             Thread.currentThread().interrupt();
         }
         leaveNothing(left);
-        left.forEach(delivery -> delivery.intake().park(delivery));
-        left.stream().map(ListenerDelivery::intake).distinct().forEach(Intake::giveBack);
+        left.forEach(delivery -> delivery.consumer().park(delivery));
+        left.stream().map(ListenerDelivery::consumer).distinct().forEach(ConsumerState::giveBack);
     }
 
     /** Empties the queue, so that workers that ignored the interrupt also terminate when they return. */

@@ -6,9 +6,11 @@ import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
+import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
 import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
+import dev.natsbroker.spring.listener.jetstream.partition.PartitionRules;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.api.AckPolicy;
@@ -97,16 +99,24 @@ final class JetStreamConsumption {
         return settings.ackMode() != AckMode.NONE && consumer.mode() != DeliveryMode.ORDERED;
     }
 
+    static ListenerConsumer declared(ConsumerSettings consumer, ListenerSettings settings) {
+        return consumer.declared(isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None);
+    }
+
+    static PartitionRules partitionRules(ConsumerSettings consumer, ListenerSettings settings) {
+        return new PartitionRules(settings.id(), declared(consumer, settings), settings.deadLetterSubject());
+    }
+
     static ConsumerProvisioner provisioner(
             Connection connection, ConsumerSettings consumer, ListenerSettings settings, Worker.Handlers handlers) {
         HandlerSelector selector = handlers.selector();
-        AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
+
         return new ConsumerProvisioner(
                 connection,
-                consumer.declared(ackPolicy),
+                declared(consumer, settings),
                 settings.jetStreamOptions(),
                 settings.deadLetterSubject(),
-                handlers.batch() == null ? null : BatchLimits.maxAckPendingFor(settings),
+                handlers.batch() == null ? null : settings.batchLimits().maxAckPending(),
                 selector == null ? ClaimedMethods.NONE : selector.claims());
     }
 

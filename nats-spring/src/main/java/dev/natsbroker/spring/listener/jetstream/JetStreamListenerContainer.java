@@ -16,6 +16,7 @@ import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
 import dev.natsbroker.spring.listener.jetstream.lag.LagProbe;
 import dev.natsbroker.spring.listener.jetstream.lag.LagQueries;
 import dev.natsbroker.spring.listener.jetstream.lag.ListenerLag;
+import dev.natsbroker.spring.listener.jetstream.partition.StreamFinder;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.api.ConsumerInfo;
@@ -106,7 +107,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                             + " use mode PULL or PUSH, and an ack mode other than NONE");
         }
         if (handlers.batch() != null) {
-            BatchLimits.check(consumer, settings);
+            settings.batchLimits().check(JetStreamConsumption.declared(consumer, settings));
         }
         this.consumer = consumer;
         this.settings = settings.on(connectionFactory);
@@ -163,11 +164,11 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     public void provision() {
         Connection connection = getConnectionFactory().getConnection();
         Partitioning partitioning = new StreamFinder(
-                        connection, consumer.stream(), streams, settings.jetStreamOptions())
+                        connection, consumer.stream(), streams::find, settings.jetStreamOptions())
                 .find()
                 .partitioning();
         if (partitioning != null) {
-            PartitionRules.check(partitioning, consumer, settings);
+            JetStreamConsumption.partitionRules(consumer, settings).check(partitioning);
         }
         List<String> consumed = partitioning == null ? List.of(consumer.stream()) : partitioning.streams();
         lag.follow(consumed);

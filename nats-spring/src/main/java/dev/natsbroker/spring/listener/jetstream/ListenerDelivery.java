@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A delivery as a handler gets it, with the consumer through which it has come. Thread-safe. */
 final class ListenerDelivery extends Delivery implements Ack {
     /** Null for a message that the application has fetched. */
-    private final @Nullable Intake intake;
+    private final @Nullable ConsumerState consumer;
 
     ListenerDelivery(
             Message message,
@@ -21,9 +21,9 @@ final class ListenerDelivery extends Delivery implements Ack {
             Counters counters,
             @Nullable AckFloor floor,
             long nowNanos,
-            @Nullable Intake intake) {
+            @Nullable ConsumerState consumer) {
         super(message, settings, counters, floor, nowNanos);
-        this.intake = intake;
+        this.consumer = consumer;
     }
 
     static Ack ofFetched(Message message, Duration confirmTimeout) {
@@ -33,7 +33,7 @@ final class ListenerDelivery extends Delivery implements Ack {
                 message, settings, new Counters(new ListenerCounters()), null, clock.nanoTime(), null);
     }
 
-    Intake intake() {
-        return Objects.requireNonNull(intake);
+    ConsumerState consumer() {
+        return Objects.requireNonNull(consumer);
     }
 }

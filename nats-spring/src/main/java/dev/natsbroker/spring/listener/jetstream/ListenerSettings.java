@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.listener.jetstream.consumer.BatchLimits;
 import io.nats.client.JetStreamOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,10 @@ public record ListenerSettings(
         if (value < least) {
             throw new IllegalArgumentException(name + " is " + value + ", must be at least " + least);
         }
+    }
+
+    BatchLimits batchLimits() {
+        return new BatchLimits(id, batchSize, batchSize == DEFAULT_BATCH_SIZE, prefetch, concurrency);
     }
 
     /** These settings, in the connection's domain unless they name one. */

@@ -229,7 +229,7 @@ final class Worker implements Runnable {
     }
 
     private boolean mayWaitForSchema(ListenerDelivery delivery) {
-        boolean waits = delivery.intake().waitsForSchemas() && listener.stopState() == Settlement.Stop.NOT_BEGUN;
+        boolean waits = delivery.consumer().waitsForSchemas() && listener.stopState() == Settlement.Stop.NOT_BEGUN;
         if (waits) {
             hasWaitedForSchema = true;
         }
@@ -243,9 +243,9 @@ final class Worker implements Runnable {
 
     /** Settles a message that is left for the next start or another release, only awaits its dead letter, or is in the wrong partition; returns whether it was one. */
     private boolean isKeptFromHandler(ListenerDelivery delivery) {
-        Intake intake = delivery.intake();
-        if (intake.hasLeftForNextStart()) {
-            intake.leaveForNextStart(delivery);
+        ConsumerState consumer = delivery.consumer();
+        if (consumer.hasLeftForNextStart()) {
+            consumer.leaveForNextStart(delivery);
             return true;
         }
         if (listener.stopState() == Settlement.Stop.INTERRUPTING) { // taken too late to be marked as interrupted
@@ -253,10 +253,11 @@ final class Worker implements Runnable {
             settle(delivery, Interrupts.failure());
             return true;
         }
-        if (intake.otherReleases().takeUnasked(delivery) || intake.failures().giveUpAgain(delivery)) {
+        if (consumer.otherReleases().takeUnasked(delivery)
+                || consumer.failures().giveUpAgain(delivery)) {
             return true;
         }
-        RuntimeException objection = intake.objectionTo(delivery.message());
+        RuntimeException objection = consumer.objectionTo(delivery.message());
         if (objection != null) {
             counters.countReceived();
             settle(delivery, objection);
@@ -335,14 +336,14 @@ final class Worker implements Runnable {
             gathered.send(); // so that a nak or a dead letter does not overtake them
             counters.countFailed();
         }
-        Intake intake = delivery.intake();
-        switch (Settlement.of(failure, listener.stopState(), intake.isOrdered(), delivery.canGoBack())) {
+        ConsumerState consumer = delivery.consumer();
+        switch (Settlement.of(failure, listener.stopState(), consumer.isOrdered(), delivery.canGoBack())) {
             case ACKNOWLEDGE -> succeeded(delivery);
             case GIVE_BACK -> giveBack(delivery, String.valueOf(failure));
-            case LEAVE_FOR_NEXT_START -> intake.leaveForNextStart(delivery);
+            case LEAVE_FOR_NEXT_START -> consumer.leaveForNextStart(delivery);
             case HANDLE_FAILURE -> {
-                if (!intake.otherReleases().takeFailed(delivery)) {
-                    intake.failures().failed(delivery, Objects.requireNonNull(failure));
+                if (!consumer.otherReleases().takeFailed(delivery)) {
+                    consumer.failures().failed(delivery, Objects.requireNonNull(failure));
                 }
             }
         }
@@ -359,7 +360,7 @@ final class Worker implements Runnable {
 
     private void succeeded(ListenerDelivery delivery) {
         counters.countProcessed();
-        delivery.intake().failures().succeeded(delivery);
+        delivery.consumer().failures().succeeded(delivery);
         switch (settings.ackMode()) {
             case AUTO, NONE -> acknowledge(delivery);
             case CONFIRMED -> {

@@ -11,6 +11,7 @@ import dev.natsbroker.spring.core.JetStreamNotEnabledException;
 import dev.natsbroker.spring.core.StreamNotFoundException;
 import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
+import dev.natsbroker.spring.listener.jetstream.partition.StreamFinder;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.TopologyException;
 import io.nats.client.Connection;
@@ -37,7 +38,7 @@ class ConsumerProvisionerTest {
     final JetStreamFixture fixture = new JetStreamFixture(nats);
 
     private StreamFinder finder(Connection connection, StreamDefinitions streams) {
-        return new StreamFinder(connection, fixture.stream(), streams, JetStreamOptions.defaultOptions());
+        return new StreamFinder(connection, fixture.stream(), streams::find, JetStreamOptions.defaultOptions());
     }
 
     private ConsumerInfo provision(ConsumerSettings.Builder settings) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
 import io.nats.client.Message;
+import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class FailedMessages {
+    /** After this, a message comes again that has failed for good but must stay in its stream. */
+    public static final Duration KEPT_DELAY = Duration.ofMinutes(1);
+
     /** Above the usual max ack pending of a consumer; the count of an evicted message starts over. */
     private static final int REMEMBERED_MAX = 100_000;
 

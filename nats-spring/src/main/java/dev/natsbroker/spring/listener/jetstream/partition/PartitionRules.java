@@ -1,5 +1,6 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.partition;
 
+import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.api.DeliverPolicy;
 import java.util.List;
@@ -7,26 +8,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a listener must not ask of a partitioned stream. No retry helps, so each refusal is an {@link IllegalArgumentException}, which fails the start. */
-final class PartitionRules {
-    private PartitionRules() {}
+public record PartitionRules(
+        String listener,
+        ListenerConsumer consumer,
+        @Nullable String deadLetterSubject) {
 
-    static void check(Partitioning stream, ConsumerSettings consumer, ListenerSettings settings) {
-        String objection = objectionTo(consumer, stream);
+    public void check(Partitioning stream) {
+        String objection = objectionTo(stream);
         if (objection != null) {
-            throw new IllegalArgumentException("Listener '" + settings.id() + "' cannot consume stream '"
-                    + stream.stream() + "', which has " + stream + ": " + objection);
+            throw new IllegalArgumentException("Listener '" + listener + "' cannot consume stream '" + stream.stream()
+                    + "', which has " + stream + ": " + objection);
         }
-        checkDeadLetters(List.of(stream), stream.streams(), stream.filters(), consumer, settings);
+        checkDeadLetters(List.of(stream), stream.streams(), stream.filters());
     }
 
-    private static @Nullable String objectionTo(ConsumerSettings consumer, Partitioning stream) {
+    private @Nullable String objectionTo(Partitioning stream) {
         if (consumer.startSequence() != null) {
             return "each partition has its own sequences; use startTime instead of startSequence";
         }
         if (consumer.deliverPolicy() == DeliverPolicy.Last) {
             return "each partition has its own last message; use the deliver policy last per subject, or new";
         }
-        if (hasOtherOrder(consumer, stream)) {
+        if (hasOtherOrder(stream)) {
             Integer token = consumer.orderByToken();
             return "it is ordered by " + (token == null ? "the message key" : "token " + token + " of the subject")
                     + ", whose messages may be in different partitions; "
@@ -37,7 +40,7 @@ final class PartitionRules {
         return null;
     }
 
-    private static boolean hasOtherOrder(ConsumerSettings consumer, Partitioning stream) {
+    private boolean hasOtherOrder(Partitioning stream) {
         Integer token = consumer.orderByToken();
         if (token == null) {
             return consumer.orderByKey() && stream.keyName() != null;
@@ -48,9 +51,8 @@ final class PartitionRules {
     }
 
     /** Refuses a stream of dead letters that was made for the name of the whole, and would get none of them. */
-    static void checkDeadLetterStream(
-            Partitioning stream, ConsumerSettings consumer, ListenerSettings settings, StreamFinder server) {
-        String template = String.valueOf(settings.deadLetterSubject());
+    public void checkDeadLetterStream(Partitioning stream, StreamFinder server) {
+        String template = String.valueOf(deadLetterSubject);
         if (!template.contains("{stream}")) {
             return;
         }
@@ -59,7 +61,7 @@ final class PartitionRules {
         String ofWhole = subject.replace("{stream}", stream.stream());
         String ofLast = subject.replace("{stream}", stream.streamOf(stream.count() - 1));
         if (Boolean.TRUE.equals(server.isCaptured(ofWhole)) && Boolean.FALSE.equals(server.isCaptured(ofLast))) {
-            throw new IllegalArgumentException("The dead letters of listener '" + settings.id()
+            throw new IllegalArgumentException("The dead letters of listener '" + listener
                     + "' have the names of the partitions, as in '" + ofLast + "', but their stream captures only '"
                     + ofWhole + "'; add those subjects to it, or write " + stream.stream() + " instead of {stream}");
         }
@@ -71,13 +73,8 @@ final class PartitionRules {
      * @param consumed the names that {@code {stream}} stands for
      * @param captured the subjects of the listener's stream
      */
-    static void checkDeadLetters(
-            List<Partitioning> partitioned,
-            List<String> consumed,
-            List<String> captured,
-            ConsumerSettings consumer,
-            ListenerSettings settings) {
-        String template = settings.deadLetterSubject();
+    public void checkDeadLetters(List<Partitioning> partitioned, List<String> consumed, List<String> captured) {
+        String template = deadLetterSubject;
         if (template == null) {
             return;
         }
@@ -90,11 +87,10 @@ final class PartitionRules {
                 .toList();
         for (Partitioning target : partitioned) {
             if (target.overlaps(subjects)) {
-                throw new IllegalArgumentException(
-                        "Dead letter subject '" + template + "' of listener '" + settings.id()
-                                + "' is among the subjects " + target.filters() + " of the partitioned stream '"
-                                + target.stream()
-                                + "'; dead letters need a stream without partitions, so use a subject of one");
+                throw new IllegalArgumentException("Dead letter subject '" + template + "' of listener '" + listener
+                        + "' is among the subjects " + target.filters() + " of the partitioned stream '"
+                        + target.stream()
+                        + "'; dead letters need a stream without partitions, so use a subject of one");
             }
         }
     }

@@ -1,10 +1,13 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.partition;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.pull.PackedMessage;
+import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
+import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Message;
+import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -14,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the messages of a partition that belong to another one. A stream accepts them, for example from a mapping with another count. Thread-safe. */
-final class PartitionCheck {
+public final class PartitionCheck {
     private static final Logger log = LoggerFactory.getLogger(PartitionCheck.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -33,31 +36,31 @@ final class PartitionCheck {
     private volatile boolean keepsOrder;
     private volatile @Nullable Holdup holdup;
 
-    /** A message that was failed and cannot become a dead letter. It comes again after {@link Failures#KEPT_DELAY}. */
+    /** A message that was failed and cannot become a dead letter. It comes again after {@link FailedMessages#KEPT_DELAY}. */
     private record Holdup(String text, long nanos) {}
 
-    PartitionCheck(JetStreamConsumption.Parts parts, Partitioning stream, int number) {
-        this.clock = parts.clock();
+    public PartitionCheck(PartitionRules rules, Counters counters, NatsClock clock, Partitioning stream, int number) {
+        this.clock = clock;
         this.loggedNanos = new AtomicLong(clock.nanoTime() - LOG_INTERVAL_NANOS);
-        ConsumerSettings consumer = parts.consumer();
-        this.listener = parts.settings().id();
+        ListenerConsumer consumer = rules.consumer();
+        this.listener = rules.listener();
         this.stream = stream;
         this.number = number;
-        this.counters = parts.counters();
+        this.counters = counters;
         // Without acknowledgements no redrive could return the message.
-        this.isAcknowledged = JetStreamConsumption.isAcknowledged(consumer, parts.settings());
-        this.hasDeadLetters = parts.settings().deadLetterSubject() != null;
+        this.isAcknowledged = consumer.ackPolicy() != AckPolicy.None;
+        this.hasDeadLetters = rules.deadLetterSubject() != null;
         this.isOrderedByKey = consumer.orderByKey() || consumer.orderByToken() != null;
     }
 
     /** Called before the consumer's first message. Its limit may come from a declaration or an operator. */
-    void use(ConsumerConfiguration consumer) {
+    public void use(ConsumerConfiguration consumer) {
         keepsOrder = isAcknowledged && (isOrderedByKey || consumer.getMaxAckPending() == 1);
     }
 
-    /** Reports a message that is in the wrong partition, and returns its failure if the listener keeps an order; otherwise null. */
+    /** Reports a message that is in the wrong partition, and returns why it must fail if the listener keeps an order; otherwise null. */
     @Nullable
-    WrongPartitionException objectionTo(Message message) {
+    public String objectionTo(Message message) {
         String key = stream.keyOf(message.getSubject(), stream.keyName() == null ? message.getHeaders() : null);
         if (key == null
                 || stream.history().isOrWasIn(stream.partitionOf(key), number)
@@ -84,16 +87,16 @@ final class PartitionCheck {
         if (keepsOrder && !hasDeadLetters) {
             holdup = new Holdup(text, now);
         }
-        return keepsOrder ? new WrongPartitionException(text) : null;
+        return keepsOrder ? text : null;
     }
 
     /** Why later messages of the partition may be held up; null if they are not. */
     @Nullable
-    String problem() {
+    public String problem() {
         Holdup last = holdup;
         return last != null
                         && clock.nanoTime() - last.nanos
-                                < Failures.KEPT_DELAY.multipliedBy(2).toNanos()
+                                < FailedMessages.KEPT_DELAY.multipliedBy(2).toNanos()
                 ? last.text
                         + ". It holds up later messages until it is deleted, or the listener gets a dead letter subject"
                 : null;

@@ -1,4 +1,4 @@
-package dev.natsbroker.spring.listener.jetstream;
+package dev.natsbroker.spring.listener.jetstream.partition;
 
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.producer.Producers;
@@ -19,20 +19,26 @@ import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out what the name of a listener's stream stands for, and creates a declared stream that is missing. Stateless; calls block. */
-final class StreamFinder {
+public final class StreamFinder {
     private final Connection connection;
     private final String name;
-    private final StreamDefinitions definitions;
+    private final Function<String, @Nullable StreamConfiguration> definitions;
     private final JetStreamOptions options;
     private final StreamProvisioning streams;
 
     /** Either an ordinary stream or a partitioned one. */
-    record Found(@Nullable StreamInfo plain, @Nullable Partitioning partitioning) {}
+    public record Found(
+            @Nullable StreamInfo plain, @Nullable Partitioning partitioning) {}
 
-    StreamFinder(Connection connection, String name, StreamDefinitions definitions, JetStreamOptions options) {
+    public StreamFinder(
+            Connection connection,
+            String name,
+            Function<String, @Nullable StreamConfiguration> definitions,
+            JetStreamOptions options) {
         this.connection = connection;
         this.name = name;
         this.definitions = definitions;
@@ -45,7 +51,7 @@ final class StreamFinder {
      *
      * @throws StreamNotFoundException if it is missing and not declared
      */
-    Found find() {
+    public Found find() {
         Found found = findOrCreate();
         // The application may publish there too, and a core publish to the plain subject would be lost without an
         // error.
@@ -64,7 +70,7 @@ final class StreamFinder {
         if (existing != null) {
             return plainOrSuccessor(existing);
         }
-        StreamConfiguration declared = definitions.find(name);
+        StreamConfiguration declared = definitions.apply(name);
         if (declared == null) {
             return new Found(null, undeclared());
         }
@@ -84,7 +90,7 @@ final class StreamFinder {
     }
 
     /** See {@link PartitionLookup#partsOf}. */
-    List<Integer> partsOf(Partitioning partitioning) {
+    public List<Integer> partsOf(Partitioning partitioning) {
         return new PartitionProvisioning(connection, options, Provision.NONE).partsOf(partitioning);
     }
 
@@ -130,7 +136,7 @@ final class StreamFinder {
 
     /** One partition; null if it is missing, or no longer belongs to a stream that is divided in this way. */
     @Nullable
-    StreamInfo findPartition(Partitioning partitioning, int number) {
+    public StreamInfo findPartition(Partitioning partitioning, int number) {
         StreamInfo existing = streams.find(partitioning.streamOf(number));
         if (number == Partitioning.UNDIVIDED) {
             return PartitionState.RETIRED.holdsFor(existing) ? existing : null;
@@ -152,7 +158,7 @@ final class StreamFinder {
         }
     }
 
-    static JetStreamException missing(Partitioning partitioning, int number) {
+    public static JetStreamException missing(Partitioning partitioning, int number) {
         return new JetStreamException(
                 "Stream '" + partitioning.stream() + "' has " + partitioning + ", but '" + partitioning.streamOf(number)
                         + "' is missing or is not one of them; restore it from a backup, or start the application that declares"

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.partition.PartitionCheck;
 import io.nats.client.Message;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What {@link Handling} keeps apart for each consumer of a listener, because sequences repeat among partitions and each can fail alone. Thread-safe. */
-final class Intake {
-    private static final Logger log = LoggerFactory.getLogger(Intake.class);
+final class ConsumerState {
+    private static final Logger log = LoggerFactory.getLogger(ConsumerState.class);
 
     private final ListenerSettings settings;
     private final boolean acknowledged;
@@ -38,7 +39,7 @@ final class Intake {
     /** Null unless the consumer's ack policy is all. */
     private volatile @Nullable AckFloor floor;
 
-    private volatile State state = State.CLOSED;
+    private volatile Admission admission = Admission.CLOSED;
     private volatile boolean hasLeftForNextStart;
 
     /** Takes over the deliveries that are for another release of the application. Its methods return whether it has. */
@@ -51,7 +52,7 @@ final class Intake {
     }
 
     /** Determines what happens to an incoming message. */
-    enum State {
+    enum Admission {
         /** The message is passed to the handlers. */
         RECEIVING,
         /** The message is held, and returned to the server once the source has closed. */
@@ -60,7 +61,7 @@ final class Intake {
         CLOSED
     }
 
-    Intake(
+    ConsumerState(
             JetStreamConsumption.Parts parts,
             Failures failures,
             StreamPosition position,
@@ -85,18 +86,19 @@ final class Intake {
         return failures;
     }
 
-    State state() {
-        return state;
+    Admission admission() {
+        return admission;
     }
 
-    void moveTo(State next) {
-        state = next;
+    void moveTo(Admission next) {
+        admission = next;
     }
 
     /** Why a message must not reach the handler; null if it may. */
     @Nullable
     RuntimeException objectionTo(Message message) {
-        return check == null ? null : check.objectionTo(message);
+        String objection = check == null ? null : check.objectionTo(message);
+        return objection == null ? null : new WrongPartitionException(objection);
     }
 
     @Nullable
@@ -172,7 +174,7 @@ final class Intake {
 
     /** Returns the held messages to the server, so that other instances receive them immediately. */
     void giveBack() {
-        state = State.CLOSED;
+        admission = Admission.CLOSED;
         List<ListenerDelivery> lost = new ArrayList<>();
         for (ListenerDelivery delivery = parked.poll(); delivery != null; delivery = parked.poll()) {
             if (mustStay(delivery)) {
