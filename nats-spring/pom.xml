@@ -241,6 +241,7 @@
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/handling/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/lag/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/outbound/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/partition/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/source/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/outbox/table/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/partition/*.java</sourceFileExclude>
