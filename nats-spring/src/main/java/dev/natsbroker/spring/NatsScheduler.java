@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * The threads and the clock with which a connection publishes to streams: they time its retries and its timeouts. Declare a bean of this type
- * to run that work on threads of your own, or to move the time in a test. Implementations are thread-safe.
+ * The threads and the clock of a connection. They time the retries and timeouts of its publishes. Its listeners, outbox relay, locks and
+ * provisioning follow when the time is moved forward, and go on in real time while it stands still. Declare a bean of this type to run that work on
+ * threads of your own, or to move the time in a test. Implementations are thread-safe.
  *
  * @since 0.5.0
  */

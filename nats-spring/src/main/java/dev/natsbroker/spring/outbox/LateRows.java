@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -141,12 +142,20 @@ final class LateRows {
         }
     }
 
+    private boolean awaitEmpty(long time, TimeUnit unit) throws InterruptedException {
+        long left = unit.toNanos(time);
+        while (bytes > 0 && left > 0) {
+            left = emptied.awaitNanos(left);
+        }
+        return bytes == 0;
+    }
+
     /** Waits until all are written, and otherwise says which the end of the process would lose. */
     void awaitWritten(long deadline) throws InterruptedException {
         writer.signal();
         lock.lock();
         try {
-            clock.awaitUntil(deadline, (left, unit) -> bytes == 0 || (emptied.await(left, unit) && bytes == 0));
+            clock.awaitUntil(deadline, this::awaitEmpty);
         } finally {
             lock.unlock();
         }
