@@ -4,7 +4,6 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.ManualScheduler;
@@ -67,11 +66,11 @@ class UnroutedPublishesTest {
     }
 
     private List<CompletableFuture<PublishAck>> publish(int count) {
-        return assertTimeoutPreemptively(
-                LIMIT.dividedBy(6),
-                () -> IntStream.range(0, count)
-                        .mapToObj(number -> template.publishAsync(subject, "x"))
-                        .toList());
+        var calls = CompletableFuture.supplyAsync(() -> IntStream.range(0, count)
+                .mapToObj(number -> template.publishAsync(subject, "x"))
+                .toList());
+        assertThat(calls).succeedsWithin(LIMIT.dividedBy(6));
+        return calls.join();
     }
 
     @Test
