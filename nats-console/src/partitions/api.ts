@@ -4,7 +4,7 @@ import { apiSubject, checkName, listAll } from '../streams/api';
 import { NAMES_REFRESH_MILLIS } from '../streams/info-page';
 import type { Draft } from '../ui';
 import { assemble, type PartitionedStream } from './partitioned';
-import { KEY_HEADER, keyOf, type Partitioning, partitionOf, splitName } from './partitioning';
+import { KEY_HEADER, keyOf, type Partitioning, partitionOf, prefixOf, splitName } from './partitioning';
 
 /** For more candidates, one list of all streams is cheaper than a list for each. */
 const LISTS_MAX = 10;
@@ -53,7 +53,7 @@ export function addressIn(partitioning: Partitioning, { subject, headers }: Mess
   if (key === undefined) return undefined;
   const number = partitionOf(partitioning, key);
   return {
-    subject: `${partitioning.stream}.${number}.${subject}`,
+    subject: prefixOf(partitioning, number) + subject,
     place: `partition ${number} of ${partitioning.stream}`,
   };
 }

@@ -8,6 +8,8 @@ export interface Partitioning {
   /** The name by which applications know the whole. */
   stream: string;
   count: number;
+  /** Whether it has had fewer partitions. Its prefixes then name the count. */
+  hasGrown?: boolean;
   /** The variable of the subjects that is the key. Without one, the message key is, or else the subject. */
   by?: string;
   /** Such as `orders.{customer}.>`. */
@@ -28,7 +30,9 @@ export function partitioningIn({
   const { 'partition.of': stream, 'partition.count': count = '', 'partition.subjects': subjects = '' } = metadata;
   if (!stream || name !== `${stream}-${metadata['partition.number']}` || !/^[1-9]\d{0,3}$/.test(count))
     return undefined;
-  return { stream, count: Number(count), by: metadata['partition.by'], templates: subjects.split(' ').filter(Boolean) };
+  const hasGrown = (metadata['partition.former_counts'] ?? '0') !== '0';
+  const templates = subjects.split(' ').filter(Boolean);
+  return { stream, count: Number(count), hasGrown, by: metadata['partition.by'], templates };
 }
 
 export const filterOf = (template: string) => template.replace(/(?<![^.])\{[^.]+\}(?![^.])/g, '*');
@@ -62,9 +66,15 @@ export function partitionOf({ count }: Partitioning, key: string): number {
   return (hash >>> 0) % count;
 }
 
+/** What a subject begins with on its way to a partition. */
+export function prefixOf({ stream, count, hasGrown }: Partitioning, number: number): string {
+  return hasGrown ? `${stream}.${number}of${count}.` : `${stream}.${number}.`;
+}
+
 /** The entries of a server's `mappings` through which any client can publish; none if the key is not in the subject. */
 export function mappingsOf(partitioning: Partitioning): string[] {
-  const { stream, count, templates } = partitioning;
+  const { stream, count, hasGrown, templates } = partitioning;
+  const first = hasGrown ? `${stream}-of${count}` : stream;
   return templates
     .filter((template) => keyTokenOf(partitioning, template) >= 0)
     .map((template) => {
@@ -72,6 +82,6 @@ export function mappingsOf(partitioning: Partitioning): string[] {
       const wildcardAt = (index: number) => tokens.slice(0, index + 1).filter((token) => token === '*').length;
       const same = tokens.map((token, index) => (token === '*' ? `{{wildcard(${wildcardAt(index)})}}` : token));
       const key = wildcardAt(keyTokenOf(partitioning, template));
-      return `"${tokens.join('.')}": "${stream}.{{partition(${count},${key})}}.${same.join('.')}"`;
+      return `"${tokens.join('.')}": "${first}.{{partition(${count},${key})}}.${same.join('.')}"`;
     });
 }

@@ -1,7 +1,7 @@
 import type { ConsumerInfo, StreamInfo } from '@nats-io/jetstream';
 import { expect, test } from 'vitest';
 import { assemble, sumConsumers, totalsOf } from './partitioned';
-import { keyOf, mappingsOf, partitionOf } from './partitioning';
+import { keyOf, mappingsOf, partitionOf, prefixOf } from './partitioning';
 
 const byCustomer = { stream: 'ORDERS', count: 1000, by: 'customer', templates: ['orders.*.{customer}.>'] };
 
@@ -14,6 +14,12 @@ test('hashes as FNV-1a does', () => {
   expect(['', 'a', 'foobar'].map((key) => partitionOf(byCustomer, key))).toEqual(
     [0x811c9dc5, 0xe40c292c, 0xbf9cf968].map((hash) => hash % 1000),
   );
+});
+
+test('names the count in the prefixes of a stream that has grown', () => {
+  const grown = { ...byCustomer, count: 8, hasGrown: true };
+  expect([prefixOf(byCustomer, 3), prefixOf(grown, 3)]).toEqual(['ORDERS.3.', 'ORDERS.3of8.']);
+  expect(mappingsOf(grown)[0]).toContain('"ORDERS-of8.{{partition(8,2)}}.');
 });
 
 test('takes the key from the subject, or from the decoded header', () => {

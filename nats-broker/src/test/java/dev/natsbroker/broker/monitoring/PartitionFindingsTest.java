@@ -107,6 +107,27 @@ class PartitionFindingsTest extends ConsumerScenarioFixture {
     }
 
     @Test
+    void shouldAcceptARetiredStreamAndFindAMappingFromBeforeTheCountGrew() {
+        create(BY_CUSTOMER + ",'partition.former_counts':'0 2'");
+        server.api(
+                "STREAM.CREATE.ORDERS",
+                "{'name':'ORDERS','subjects':['ORDERS.retired.>'],'metadata':{'partition.state':'retired'}}");
+        NatsBroker broker = server.broker().broker();
+        var unmapped = broker.options();
+        String rest = ".{{partition(4,1)}}.orders.{{wildcard(1)}}.>";
+
+        broker.reload(unmapped.toBuilder()
+                .mapping(MappingOptions.of("orders.*.>", "ORDERS-of4" + rest))
+                .build());
+        server.expectHealthy();
+
+        broker.reload(unmapped.toBuilder()
+                .mapping(MappingOptions.of("orders.*.>", "ORDERS" + rest))
+                .build());
+        server.expect("problem partition_mismatch");
+    }
+
+    @Test
     void shouldFindAConsumerThatMostPartitionsHave() {
         create(BY_CUSTOMER);
         server.consumer("ORDERS-1", "debug", "");

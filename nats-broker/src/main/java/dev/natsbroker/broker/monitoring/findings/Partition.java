@@ -44,6 +44,18 @@ record Partition(StreamConfig config, String whole, int number, int count, Strin
                         .toList());
     }
 
+    /** Whether a stream has given its subjects to partitions, and keeps the messages from before. */
+    static boolean isRetired(StreamConfig config) {
+        return "retired".equals(config.metadata().get("partition.state"));
+    }
+
+    /** The first token of a mapping's destination, which names the count once that has grown. */
+    String mappedToken() {
+        return config.metadata().getOrDefault("partition.former_counts", "0").equals("0")
+                ? whole
+                : whole + "-of" + count;
+    }
+
     static String nameOf(String whole, int number) {
         return whole + '-' + number;
     }

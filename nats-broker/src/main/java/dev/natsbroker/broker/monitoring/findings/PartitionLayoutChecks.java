@@ -65,7 +65,7 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                                             + Phrases.partitions(others.stream()
                                                     .map(Partition::number)
                                                     .toList())
-                                            + ", or delete what is left of an earlier stream. The count and the key of a stream cannot change."));
+                                            + ", or delete what is left of an earlier stream. If partitions were being added, start an application that declares the stream."));
         }
         Set<String> undescribed = plainStreams().map(StreamConfig::name).collect(Collectors.toSet());
         List<Integer> numbers = numbers(undescribed::contains);
@@ -85,7 +85,7 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
     void conflicts(List<PartitionedStream> partitioned) {
         SubjectSet subjects = SubjectSet.of(stream.first().filters());
         plainStreams().forEach(plain -> {
-            if (plain.name().equals(stream.name())) {
+            if (plain.name().equals(stream.name()) && !Partition.isRetired(plain)) {
                 conflict(
                         plain.name(),
                         "shares its name with a stream without partitions",

@@ -34,7 +34,8 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
         SubjectTransform hash =
                 SubjectTransform.parse(">", "{{partition(" + stream.first().count() + ")}}.>");
         for (SubjectTransform mapping : mappings.transforms()) {
-            if (mapping.destination().startsWith(stream.name() + '.')) {
+            if (mapping.destination().startsWith(stream.name() + '.')
+                    || mapping.destination().matches(Pattern.quote(stream.name()) + "-of\\d+\\..*")) {
                 examplesFor(mapping)
                         .flatMap(subject -> Stream.ofNullable(errorIn(subject, apply(mapping, subject), hash)))
                         .findFirst()
@@ -69,6 +70,10 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
         String[] parts = mapped.split("\\.", 3);
         if (parts.length < 3 || !NUMBER.matcher(parts[1]).matches()) {
             return null;
+        }
+        if (!parts[0].equals(stream.first().mappedToken())) {
+            return "No partition stores that any more: it must begin with "
+                    + stream.first().mappedToken() + '.';
         }
         String sends = "It sends " + subject + " to partition " + parts[1];
         Predicate<String> belongsThere = key -> apply(hash, key).startsWith(parts[1] + '.');
