@@ -21,7 +21,7 @@ final class Partitions {
     /** The metadata by which a partition names its stream. */
     private static final String WHOLE = "partition.of";
 
-    private static final Pattern PREFIX = Pattern.compile("([^.]+)\\.(\\d+)\\.");
+    private static final Pattern PREFIX = Pattern.compile("([^.]+)\\.(\\d+)(?:of\\d+)?\\.");
     private static final Pattern NAME = Pattern.compile("([^.]+)-\\d+");
 
     private final TestBroker broker;

@@ -4,12 +4,14 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.spring.client.producer.PartitionRouter;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.reactive.ReactiveDelivery;
 import dev.natsbroker.spring.reactive.ReactiveJetStreamOperations;
 import dev.natsbroker.spring.topology.PartitionProvisioning;
 import dev.natsbroker.spring.topology.Provision;
+import dev.natsbroker.spring.topology.StreamProvisioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
@@ -128,6 +130,27 @@ class PartitionChangeTest extends PartitionChangeFixture {
         message(old, published.incrementAndGet()).publish();
 
         assertHandledOnceAndInOrder();
+    }
+
+    @Test
+    void shouldKeepTheSubjectsReservedBetweenTheSwitchAndTheOpening() throws Exception {
+        start(0).close();
+        Connection connection = connectionOf(start(0, IDLE, "nats.jetstream.provision=none"));
+        PartitionRouter router = PartitionRouter.of(connection);
+        assertThat(router.discoverOften(root + ".placed")).isFalse();
+
+        crashAfter(5, connection, 2);
+
+        assertThat(router.discoverOften(root + ".placed"))
+                .as("a result is for a stream")
+                .isTrue();
+        StreamConfiguration rival = StreamConfiguration.builder()
+                .name("RIVAL")
+                .subjects(root + ".>")
+                .build();
+        assertThatThrownBy(() -> new StreamProvisioning(connection, JetStreamOptions.defaultOptions(), Provision.CREATE)
+                        .provision(rival))
+                .hasMessageContaining("exists with 2 partitions");
     }
 
     private void crashAfter(int writes, Connection connection, int count) {

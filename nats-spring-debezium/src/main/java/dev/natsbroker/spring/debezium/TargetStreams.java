@@ -16,6 +16,7 @@ import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,14 +59,24 @@ final class TargetStreams {
     /** The headers of the last message on the subject of this one; null if there is none. */
     @Nullable
     Headers lastOnSubjectOf(ChangeMessage message) {
-        String stream = streamOf(message);
+        for (String stream : streamsOf(message)) {
+            Headers last = lastIn(stream, message);
+            if (last != null) {
+                return last;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Headers lastIn(String stream, ChangeMessage message) {
         return jetStream.<@Nullable Headers>execute(connection -> {
             try {
                 return management(connection)
                         .getLastMessage(stream, message.subject())
                         .getHeaders();
             } catch (JetStreamApiException e) {
-                if (e.getApiErrorCode() == ErrorCodes.NO_MESSAGE) {
+                if (e.getApiErrorCode() == ErrorCodes.NO_MESSAGE
+                        || e.getApiErrorCode() == ErrorCodes.STREAM_NOT_FOUND) {
                     return null;
                 }
                 throw e;
@@ -95,17 +106,24 @@ final class TargetStreams {
         byTable.clear();
     }
 
-    private String streamOf(ChangeMessage message) {
+    /** Its stream or partition, and then those that had its key before partitions were added. */
+    private List<String> streamsOf(ChangeMessage message) {
         Target target = targetOf(message);
         Partitioning partitioning = target.partitioning();
         if (partitioning == null) {
-            return String.valueOf(target.configuration().getName());
+            return List.of(String.valueOf(target.configuration().getName()));
         }
         String key = message.messageKey();
         Headers headers = key == null ? null : new Headers().put(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
         String dividedBy =
                 Objects.requireNonNullElse(partitioning.keyOf(message.subject(), headers), message.subject());
-        return partitioning.streamOf(partitioning.partitionOf(dividedBy));
+        int number = partitioning.partitionOf(dividedBy);
+        List<String> streams = new ArrayList<>(List.of(partitioning.streamOf(number)));
+        while (partitioning.history().hasParent(number)) {
+            number = partitioning.history().parentOf(number);
+            streams.add(partitioning.streamOf(number));
+        }
+        return streams;
     }
 
     private Target targetOf(ChangeMessage message) {

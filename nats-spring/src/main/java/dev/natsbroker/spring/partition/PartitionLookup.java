@@ -121,9 +121,10 @@ public final class PartitionLookup {
     private @Nullable Partitioning ask(JetStreamOptions with, String stream, int number)
             throws IOException, JetStreamApiException {
         StreamInfo info = infoOf(with, Partitioning.streamOf(stream, number));
-        Partitioning found = info == null || PartitionState.PREPARED.holdsFor(info)
-                ? null
-                : Partitioning.in(info.getConfiguration());
+        // Prepared partitions count from the switch on, when no other stream has their subjects any more.
+        boolean isUnused = PartitionState.PREPARED.holdsFor(info)
+                && (number > 0 || PartitionState.OPEN.holdsFor(infoOf(with, stream)));
+        Partitioning found = info == null || isUnused ? null : Partitioning.in(info.getConfiguration());
         return found != null && found.stream().equals(stream) ? found : null;
     }
 
@@ -159,8 +160,8 @@ public final class PartitionLookup {
 
     private List<Partitioning> all(JetStreamOptions with) throws IOException, JetStreamApiException {
         List<Partitioning> found = new ArrayList<>();
-        for (String name : connection.jetStreamManagement(with).getStreamNames("*.0.>")) {
-            Partitioning each = name.endsWith("-0") ? findIfPermitted(name.substring(0, name.length() - 2)) : null;
+        for (String name : candidates(with)) {
+            Partitioning each = findIfPermitted(name);
             if (each != null) {
                 found.add(each);
             }
@@ -168,10 +169,23 @@ public final class PartitionLookup {
         return found;
     }
 
+    /** The names that may be those of partitioned streams. */
+    public List<String> candidates() throws IOException, JetStreamApiException {
+        return candidates(options);
+    }
+
+    private List<String> candidates(JetStreamOptions with) throws IOException, JetStreamApiException {
+        return connection.jetStreamManagement(with).getStreamNames("*.0.>").stream()
+                .filter(name -> name.endsWith("-0"))
+                .map(name -> name.substring(0, name.length() - 2))
+                .filter(name -> !denied.contains(name))
+                .toList();
+    }
+
     /** The streams of others must not stop a user who may only ask for its own. */
     private @Nullable Partitioning findIfPermitted(String stream) throws IOException, JetStreamApiException {
         try {
-            return denied.contains(stream) ? null : find(stream);
+            return find(stream);
         } catch (IOException e) {
             if (!wasDenied(stream)) {
                 throw e;

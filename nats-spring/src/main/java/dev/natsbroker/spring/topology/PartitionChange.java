@@ -182,7 +182,7 @@ final class PartitionChange {
                             + "'; it has no leader yet, or the user may not publish there",
                     e);
         } catch (JetStreamApiException e) {
-            if (e.getApiErrorCode() != ErrorCodes.WRONG_LAST_MESSAGE_ID) {
+            if (ErrorCodes.isTemporary(e.getErrorCode(), e.getApiErrorCode())) {
                 throw new NatsConnectionException("The stream at '" + subject + "' is not ready: " + e.getMessage(), e);
             }
         }

@@ -15,15 +15,22 @@ import dev.natsbroker.spring.observation.SendContext;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.table.Columns;
 import dev.natsbroker.spring.outbox.table.RelayLease;
+import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
+import dev.natsbroker.spring.topology.PartitionProvisioning;
+import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.StorageType;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -147,6 +154,38 @@ class OutboxRelayTest extends OutboxFixture {
         } finally {
             pruner.stop();
         }
+    }
+
+    @Test
+    void shouldKeepTheOrderWhileItsStreamGetsPartitions() throws Exception {
+        // given
+        Connection deployment = nats.connect();
+        List<String> sent = new ArrayList<>();
+        startRelay(OFTEN);
+
+        // when
+        for (int count : List.of(1, 2, 4)) {
+            Partitioning wanted = new Partitioning("OUT", count, null, List.of("out.>"));
+            Runnable commit = () -> IntStream.range(0, 100).forEach(i -> {
+                sent.add(i % 4 + ":" + sent.size());
+                publisher.publish("out." + i % 4, sent.get(sent.size() - 1));
+            });
+            inTransaction(commit);
+            new PartitionProvisioning(deployment, JetStreamOptions.defaultOptions(), Provision.UPDATE)
+                    .provision(wanted.declare(stream("OUT", "out.>").build()), wanted);
+            inTransaction(commit);
+        }
+
+        // then
+        awaitWaiting(0);
+        List<String> stored = new ArrayList<>();
+        for (String stream : List.of("OUT", "OUT-0", "OUT-1", "OUT-2", "OUT-3")) {
+            stored.addAll(stored(stream));
+        }
+        Comparator<String> byKey = Comparator.comparing(text -> text.charAt(0));
+        assertThat(stored.stream().sorted(byKey))
+                .containsExactlyElementsOf(sent.stream().sorted(byKey).toList());
+        assertThat(log.lines()).noneMatch(line -> line.contains("will be tried again"));
     }
 
     @Test

@@ -44,7 +44,11 @@ public final class PartitionRouter {
         }
     }
 
-    private record Listing(long askedAt, List<Partitioning> streams) {}
+    private record Listing(long askedAt, List<Partitioning> streams) {
+        List<String> names() {
+            return streams.stream().map(Partitioning::stream).toList();
+        }
+    }
 
     private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -76,10 +80,10 @@ public final class PartitionRouter {
         return found;
     }
 
-    /** Like {@link #discover}, for a caller that asks before each message: what the server has said is used for a second. */
+    /** Like {@link #discover}, for a caller that asks before each message: what the server has said is used for a second, unless another stream has got partitions. */
     public boolean discoverOften(String subject) throws IOException, JetStreamApiException {
         Listing last = listing;
-        if (last == null || clock.nanoTime() - last.askedAt > LISTING_NANOS) {
+        if (last == null || clock.nanoTime() - last.askedAt > LISTING_NANOS || !last.names().containsAll(server.candidates())) {
             last = new Listing(clock.nanoTime(), server.overlapping(List.of(">")));
             listing = last;
         }

@@ -163,14 +163,17 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
      */
     public void provision() {
         Connection connection = getConnectionFactory().getConnection();
-        Partitioning partitioning = new StreamFinder(
-                        connection, consumer.stream(), streams::find, settings.jetStreamOptions())
-                .find()
-                .partitioning();
+        StreamFinder finder =
+                new StreamFinder(connection, consumer.stream(), streams::find, settings.jetStreamOptions());
+        Partitioning partitioning = finder.find().partitioning();
         if (partitioning != null) {
             JetStreamConsumption.partitionRules(consumer, settings).check(partitioning);
         }
-        List<String> consumed = partitioning == null ? List.of(consumer.stream()) : partitioning.streams();
+        List<String> consumed = partitioning == null
+                ? List.of(consumer.stream())
+                : finder.partsOf(partitioning).stream()
+                        .map(partitioning::streamOf)
+                        .toList();
         lag.follow(consumed);
         if (consumer.mode() != DeliveryMode.ORDERED) {
             for (String stream : consumed) {

@@ -36,6 +36,9 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     /** By stream or partition. Empty unless the binding names its consumer: any other name has the destination, which no release can change. */
     private final Map<String, WaitingMessages> waiting = new ConcurrentHashMap<>();
 
+    /** Set if messages may wait, also those of a partition that is added later. */
+    private volatile @Nullable JetStreamListenerContainer named;
+
     private volatile boolean running;
     private volatile boolean deletesTerminated;
 
@@ -62,6 +65,8 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
         JetStreamListenerContainer provisioned = consumers.provision(consumer);
         if (consumer.properties().getDurableName() != null) {
             waiting.values().forEach(WaitingMessages::close);
+            waiting.clear();
+            named = provisioned;
             consumers.streamsOf(consumer).forEach(each -> waiting.put(each, provisioned.openWaitingMessages(each)));
         }
         String stream = consumers.streamsOf(consumer).get(0);
@@ -109,8 +114,10 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     }
 
     private boolean isLeftToOtherRelease(io.nats.client.Message fetched) {
-        WaitingMessages others = waiting.get(fetched.metaData().getStream());
-        return others != null && others.takeIfUnasked(fetched);
+        JetStreamListenerContainer container = named;
+        return container != null
+                && waiting.computeIfAbsent(fetched.metaData().getStream(), container::openWaitingMessages)
+                        .takeIfUnasked(fetched);
     }
 
     private List<ReceivedMessage<byte[]>> fetch() {

@@ -13,6 +13,7 @@ import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.core.PublishFailures;
+import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
@@ -124,7 +125,8 @@ public final class ConfirmedPublisher {
             JetStreamManagement jsm = connection.jetStreamManagement(lookups);
             String partitioned =
                     Producers.of(connection, options).partitions().routes().streamNameOf(subject);
-            List<String> streams = streamsOf(jsm, partitioned == null ? subject : partitioned + ".0." + subject);
+            List<String> streams =
+                    partitioned == null ? streamsOf(jsm, subject) : List.of(Partitioning.streamOf(partitioned, 0));
             return streams.isEmpty()
                     ? OptionalLong.empty()
                     : OptionalLong.of(
