@@ -7,6 +7,7 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.StreamInfo;
+import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,7 +59,9 @@ public final class ReadOrder {
         if (!isFromLeader(consumer.getClusterInfo())) {
             return false;
         }
-        return consumer.getNumAckPending() > 0
+        // A message that is deferred behind its key lies before the last delivered one, and awaits no acknowledgement
+        // yet.
+        return consumer.getNumAckPending() > 0 || JsonValueUtils.readLong(consumer.getJv(), "num_deferred", 0) > 0
                 ? consumer.getAckFloor().getStreamSequence() >= sequence
                 : consumer.getNumPending() == 0 || consumer.getDelivered().getStreamSequence() >= sequence;
     }
