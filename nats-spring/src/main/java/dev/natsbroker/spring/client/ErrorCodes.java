@@ -29,6 +29,7 @@ public final class ErrorCodes {
     /** A limit of the stream, or a write or sync that has failed. Only the description tells which. */
     private static final int STORE_FAILED = 10077;
 
+    public static final int ROLLUP_FAILED = 10111;
     public static final int STREAM_OFFLINE = 10118;
     public static final int NO_LIMITS = 10120;
     /** An earlier attempt with this message id is still being replicated. */

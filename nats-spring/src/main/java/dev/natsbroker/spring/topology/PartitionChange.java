@@ -5,7 +5,6 @@ import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.PartitionState;
 import dev.natsbroker.spring.partition.Partitioning;
-import dev.natsbroker.spring.partition.Probe;
 import dev.natsbroker.spring.partition.ReadOrder;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -13,12 +12,16 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
+import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,6 +44,9 @@ final class PartitionChange {
 
     /** Publishers compare the expiry of ids with their own clocks. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+    private static final Pattern LAST_SEQUENCE = Pattern.compile("sequence: (\\d+)");
+    private static final int READS_MAX = 20;
 
     private final Connection connection;
     private final JetStreamOptions options;
@@ -138,15 +144,18 @@ final class PartitionChange {
         }
     }
 
-    /** Returns the boundary. The probe is answered behind the messages that the parent had received before its switch. */
+    /** Returns the boundary, when the parent has stored all that it had received before its switch. */
     private long handOver(int parent, int child) throws IOException, JetStreamApiException {
         consumers.copy(parent, child);
-        probe(target.prefixOf(parent));
-        StreamInfo switched = infoOf(parent);
-        if (!ReadOrder.isFromLeader(switched.getClusterInfo())) {
-            throw new IOException("Stream '" + target.streamOf(parent) + "' has no leader");
+        long accepted = probe(target.prefixOf(parent));
+        for (int read = 0; read < READS_MAX; read++) {
+            StreamInfo switched = infoOf(parent);
+            long stored = switched.getStreamState().getLastSequence();
+            if (ReadOrder.isFromLeader(switched.getClusterInfo()) && stored >= accepted) {
+                return stored;
+            }
         }
-        return switched.getStreamState().getLastSequence();
+        throw new IOException("Stream '" + target.streamOf(parent) + "' has no leader, or is still replicating");
     }
 
     private void open(int child, long boundary) throws IOException, JetStreamApiException {
@@ -172,10 +181,15 @@ final class PartitionChange {
                 target.history().withIdsExpiringAt(now.plus(window).plus(CLOCK_SKEW)));
     }
 
-    private void probe(String prefix) throws IOException, JetStreamApiException {
+    /** Publishes with an expected sequence that cannot be. The refusal comes behind all earlier messages, and names the last that is accepted. */
+    private long probe(String prefix) {
+        Headers expectation = new Headers().put(NatsJetStreamConstants.EXPECTED_LAST_SEQ_HDR, Long.toString(1L << 53));
         String subject = prefix + target.filters().get(0).replaceAll("[*>]", "probe");
         try {
-            connection.jetStream(options).publish(subject, Probe.headers(null), new byte[0]);
+            return connection
+                    .jetStream(options)
+                    .publish(subject, expectation, new byte[0])
+                    .getSeqno();
         } catch (IOException e) {
             throw new NatsConnectionException(
                     "No stream has answered on '" + subject
@@ -185,6 +199,8 @@ final class PartitionChange {
             if (ErrorCodes.isTemporary(e.getErrorCode(), e.getApiErrorCode())) {
                 throw new NatsConnectionException("The stream at '" + subject + "' is not ready: " + e.getMessage(), e);
             }
+            Matcher last = LAST_SEQUENCE.matcher(e.getErrorDescription());
+            return last.find() ? Long.parseLong(last.group(1)) : 0;
         }
     }
 

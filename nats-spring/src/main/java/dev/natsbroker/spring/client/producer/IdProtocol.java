@@ -252,7 +252,10 @@ final class IdProtocol implements PublishProtocol {
     /** The stream lacks the message. The outcome of an overtaken one stays unknown, since the stream may have forgotten its id. */
     private static PublishFailure failureAfterProbe(PendingPublish publish, PublishFailure answer) {
         PublishFailure refusal = publish.refusal();
-        if (refusal != null && refusal.isUnmetExpectation() && answer.errorCode() == ErrorCodes.WRONG_LAST_MESSAGE_ID) {
+        if (refusal != null
+                && refusal.isUnmetExpectation()
+                && (answer.errorCode() == ErrorCodes.WRONG_LAST_MESSAGE_ID
+                        || answer.errorCode() == ErrorCodes.ROLLUP_FAILED)) {
             return refusal;
         }
         return publish.failure(PublishFailure.NO_ANSWER).overtaken();

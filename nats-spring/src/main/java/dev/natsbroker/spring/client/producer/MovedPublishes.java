@@ -33,6 +33,7 @@ final class MovedPublishes {
     /** A cluster of nats-server keeps the id of an earlier probe "in process". */
     private static final Set<Integer> NOT_STORED = Set.of(
             ErrorCodes.WRONG_LAST_MESSAGE_ID,
+            ErrorCodes.ROLLUP_FAILED,
             ErrorCodes.PRODUCER_GAP,
             ErrorCodes.PRODUCER_OVERTAKEN,
             ErrorCodes.DUPLICATE_IN_PROCESS);

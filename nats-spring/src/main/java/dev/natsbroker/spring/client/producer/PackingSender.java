@@ -122,7 +122,7 @@ final class PackingSender {
         if (!publish.isProbe()) {
             return all;
         }
-        Headers probe = new Headers(all).put(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, Probe.NO_SUCH_ID);
+        Headers probe = Probe.from(all);
         probe.remove(
                 NatsJetStreamConstants.EXPECTED_LAST_SEQ_HDR,
                 NatsJetStreamConstants.EXPECTED_LAST_SUB_SEQ_HDR,

@@ -83,7 +83,9 @@ public final class PartitionRouter {
     /** Like {@link #discover}, for a caller that asks before each message: what the server has said is used for a second, unless another stream has got partitions. */
     public boolean discoverOften(String subject) throws IOException, JetStreamApiException {
         Listing last = listing;
-        if (last == null || clock.nanoTime() - last.askedAt > LISTING_NANOS || !last.names().containsAll(server.candidates())) {
+        if (last == null
+                || clock.nanoTime() - last.askedAt > LISTING_NANOS
+                || !last.names().containsAll(server.candidates())) {
             last = new Listing(clock.nanoTime(), server.overlapping(List.of(">")));
             listing = last;
         }
