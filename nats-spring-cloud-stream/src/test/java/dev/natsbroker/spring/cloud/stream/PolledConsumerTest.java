@@ -6,6 +6,7 @@ import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.cloud.stream.binder.Binding;
 import org.springframework.cloud.stream.binder.DefaultPollableMessageSource;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
@@ -104,6 +107,26 @@ class PolledConsumerTest {
                 .fetch("MOVED", "mover", 1, Duration.ZERO, byte[].class)
                 .isEmpty());
         streams.deleteStream("MOVED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"returning, false, false", "throwing, true, false", "lettered, true, true"})
+    void shouldGiveBackTheMessageOfAnInterruptedHandler(
+            String name, boolean fails, boolean hasDeadLetters, NatsAssertions nats) {
+        properties.getExtension().setAutoBindDlq(hasDeadLetters);
+        bind(name);
+        fixture.send(name).send(message("1"));
+
+        var unused = catchThrowable(() -> source.poll(message -> {
+            Thread.currentThread().interrupt();
+            if (fails) {
+                throw new IllegalStateException("interrupted");
+            }
+        }));
+
+        assertThat(Thread.interrupted()).isTrue();
+        await().until(() -> source.poll(message -> handled.add(text(message))));
+        assertThat(nats.deadLettered("dead.>").deadLetters()).isEmpty();
     }
 
     @Test

@@ -1,12 +1,13 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Acknowledges all deliveries of a batch. Thread-safe. */
-record DeliveryBatch(List<ListenerDelivery> deliveries) implements Ack {
+record DeliveryBatch(List<ListenerDelivery> deliveries) implements Ack, Interrupts.Target {
     /** The deliveries that a handle settles; none if it is not a container's. */
     static List<ListenerDelivery> deliveriesOf(Ack ack) {
         if (ack instanceof ListenerDelivery one) {
@@ -56,6 +57,11 @@ record DeliveryBatch(List<ListenerDelivery> deliveries) implements Ack {
     @Override
     public void inProgress() {
         deliveries.forEach(ListenerDelivery::inProgress);
+    }
+
+    @Override
+    public boolean isInterrupted() {
+        return !deliveries.isEmpty() && deliveries.get(0).isInterrupted();
     }
 
     @Override

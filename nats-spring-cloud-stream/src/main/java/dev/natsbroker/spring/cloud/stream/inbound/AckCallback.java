@@ -26,10 +26,24 @@ final class AckCallback implements AcknowledgmentCallback {
 
     @Override
     public void acknowledge(Status status) {
+        if (auto && Thread.currentThread().isInterrupted()) {
+            giveBack();
+            return;
+        }
         switch (status) {
             case ACCEPT -> ack.ack();
             case REQUEUE -> ack.nak();
             case REJECT -> reject();
+        }
+    }
+
+    /** A handler that was interrupted has neither finished nor used its attempts. The thread's flag would fail the nak. */
+    private void giveBack() {
+        Thread.interrupted();
+        try {
+            ack.nak();
+        } finally {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -32,6 +32,9 @@ public final class PolledDeadLetters implements MessageHandler {
         if (!(message instanceof ErrorMessage error)) {
             return;
         }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new RequeueCurrentMessageException("The handler was interrupted", error.getPayload());
+        }
         Message<?> failed = PolledFailures.failedMessageOf(error);
         if (failed == null
                 || !(failed.getHeaders().get(NatsHeaders.NATIVE_MESSAGE) instanceof io.nats.client.Message polled)) {

@@ -1,11 +1,15 @@
 package dev.natsbroker.spring.cloud.stream.inbound;
 
+import dev.natsbroker.spring.cloud.stream.binding.CurrentInput;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.config.JetStreamListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerEndpoint;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import io.nats.client.Message;
+import java.util.List;
 import java.util.function.Consumer;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.cloud.stream.binder.ConsumerProperties;
@@ -35,11 +39,29 @@ record StreamListener(
         JetStreamListenerEndpoint endpoint = consumer.endpoint(listenerId);
         endpoint.setSettings(this::applyTo);
         if (binding.isBatchMode()) {
-            endpoint.setBatchHandler((received, ack) -> UnreadableElements.send(received, ack, messages, channel));
+            endpoint.setBatchHandler(this::sendBatch);
         } else {
-            endpoint.setHandler((received, ack) -> channel.send(messages.of(received, ack)));
+            endpoint.setHandler(this::send);
         }
         return endpoint;
+    }
+
+    private void send(Message received, Ack ack) throws Exception {
+        CurrentInput.begin(ack);
+        try {
+            channel.send(messages.of(received, ack));
+        } finally {
+            CurrentInput.end();
+        }
+    }
+
+    private void sendBatch(List<Message> received, Ack ack) throws Exception {
+        CurrentInput.begin(ack);
+        try {
+            UnreadableElements.send(received, ack, messages, channel);
+        } finally {
+            CurrentInput.end();
+        }
     }
 
     private void applyTo(ListenerSettings.Builder settings) {

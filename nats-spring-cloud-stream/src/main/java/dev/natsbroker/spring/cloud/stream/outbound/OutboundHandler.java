@@ -3,6 +3,7 @@ package dev.natsbroker.spring.cloud.stream.outbound;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.client.Retries;
+import dev.natsbroker.spring.cloud.stream.binding.CurrentInput;
 import dev.natsbroker.spring.cloud.stream.binding.OutputFailures;
 import dev.natsbroker.spring.cloud.stream.binding.OutputUnavailableException;
 import dev.natsbroker.spring.cloud.stream.converter.ConvertedHeaders;
@@ -66,6 +67,10 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     @Override
     protected void handleMessageInternal(Message<?> message) {
         String to = subject.of(message.getHeaders());
+        if (CurrentInput.isInterrupted()) {
+            throw new NatsException(
+                    "Message to '" + to + "' is not sent: its function was interrupted, so it may not have finished");
+        }
         while (true) {
             try {
                 publisher.publish(to, headersOf(message, to), message);

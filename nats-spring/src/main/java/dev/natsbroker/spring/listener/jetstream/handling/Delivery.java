@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The lock orders a progress signal before the final acknowledgement: sent after a delayed nak, it would shift the redelivery.
  */
-public abstract class Delivery {
+public abstract class Delivery implements Interrupts.Target {
     private static final Logger log = LoggerFactory.getLogger(Delivery.class);
 
     private final Message message;
@@ -98,6 +98,7 @@ public abstract class Delivery {
         isInterrupted = true;
     }
 
+    @Override
     public boolean isInterrupted() {
         return isInterrupted;
     }

@@ -6,18 +6,24 @@ import org.jspecify.annotations.Nullable;
 public final class Interrupts {
     private Interrupts() {}
 
+    /** The message or the batch of a call. */
+    public interface Target {
+        /** Whether a stop has interrupted the call. */
+        boolean isInterrupted();
+    }
+
     /**
      * Whether the call on this thread was interrupted, by a stop or by other code.
      *
-     * @param delivery one that the call handles; null outside of a container
+     * @param target null outside of a container
      */
-    public static boolean hasHit(@Nullable Delivery delivery) {
-        return Thread.currentThread().isInterrupted() || (delivery != null && delivery.isInterrupted());
+    public static boolean hasHit(@Nullable Target target) {
+        return Thread.currentThread().isInterrupted() || (target != null && target.isInterrupted());
     }
 
     /** Fails a call that was interrupted, and clears the thread's flag. */
-    public static void check(@Nullable Delivery delivery) throws InterruptedException {
-        if (hasHit(delivery)) {
+    public static void check(@Nullable Target target) throws InterruptedException {
+        if (hasHit(target)) {
             Thread.interrupted();
             throw failure();
         }
