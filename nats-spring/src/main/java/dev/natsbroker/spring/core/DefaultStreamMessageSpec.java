@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.support.MessageBuilder;
 
 /** Builds a message and passes it to a sender. Not thread-safe. */
 final class DefaultStreamMessageSpec implements StreamMessageSpec {
@@ -79,6 +80,15 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
                     "Message to '" + subject + "' is to pause its key if it fails, but has none; give it a key");
         }
         return message;
+    }
+
+    /** Does not convert the payload. */
+    @Nullable
+    String encodedKey() {
+        Object bare =
+                payload instanceof Message<?> own ? MessageBuilder.createMessage(new byte[0], own.getHeaders()) : null;
+        Headers all = OutboundMessage.of(bare, headers, converters).headers();
+        return all == null ? null : all.getFirst(MessageKeys.WIRE_HEADER);
     }
 
     boolean hasChosenOnFailure() {

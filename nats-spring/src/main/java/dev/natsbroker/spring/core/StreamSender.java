@@ -69,7 +69,20 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
         return spec.pausesKey() ? pausing : continuing;
     }
 
-    /** A message that gets no connection has failed like any other. */
+    /** A message that cannot be converted, as when its schema is not to be had, has failed like any other. */
+    private OutboundMessage messageOf(DefaultStreamMessageSpec spec) {
+        try {
+            return spec.message();
+        } catch (RuntimeException e) {
+            String key = spec.pausesKey() ? spec.encodedKey() : null;
+            if (key != null) {
+                pausedKeys.pause(key, spec.subject());
+            }
+            throw e;
+        }
+    }
+
+    /** So has one that gets no connection. */
     private Producer producerFor(DefaultStreamMessageSpec spec, StreamMessage message) {
         try {
             return producerOf(connections);
@@ -83,7 +96,7 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
 
     @Override
     public PublishAck send(DefaultStreamMessageSpec spec) {
-        OutboundMessage message = spec.message();
+        OutboundMessage message = messageOf(spec);
         if (!observations.selectsMessage()) {
             return publish(spec, streamMessage(spec, message.headers(), message.body(), blocking));
         }
@@ -99,7 +112,7 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
 
     @Override
     public CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec spec) {
-        OutboundMessage message = spec.message();
+        OutboundMessage message = messageOf(spec);
         // The message may be sent again long after the call, when the application has reused its array.
         byte[] body = spec.hasBytes() ? message.body().clone() : message.body();
         Observation untraced = observations.selectsMessage()

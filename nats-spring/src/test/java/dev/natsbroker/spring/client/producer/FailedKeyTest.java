@@ -10,6 +10,7 @@ import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.StreamMessageSpec;
 import dev.natsbroker.spring.core.StreamMessageSpec.OnFailure;
+import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.NUID;
 import io.nats.client.api.PublishAck;
@@ -43,6 +44,13 @@ class FailedKeyTest {
     private final JetStreamTemplate template = new JetStreamTemplate(connections, new PayloadConverters());
     private final String orders = NUID.nextGlobal();
     private final String audit = NUID.nextGlobal();
+
+    record Unwritable(String name) {
+        @Override
+        public String name() {
+            throw new IllegalStateException("not loaded");
+        }
+    }
 
     enum Use {
         JOIN,
@@ -165,6 +173,15 @@ class FailedKeyTest {
                 .isCompletedExceptionally();
 
         connections.start();
+
+        assertThatThrownBy(message(orders + ".b", OnFailure.PAUSE_KEY, "x")::publish)
+                .hasMessageContaining("call resumeKey");
+    }
+
+    @Test
+    void shouldPauseAKeyWhoseMessageCannotBeConverted() {
+        assertThatThrownBy(message(orders + ".a", OnFailure.PAUSE_KEY, "x").payload(new Unwritable(""))::publishAsync)
+                .isInstanceOf(PayloadConversionException.class);
 
         assertThatThrownBy(message(orders + ".b", OnFailure.PAUSE_KEY, "x")::publish)
                 .hasMessageContaining("call resumeKey");
