@@ -26,6 +26,7 @@ public final class NatsClock {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final NatsScheduler scheduler;
+    private final SchedulerTimers timers;
     private final boolean canJump;
 
     private long lastSystemTime = System.nanoTime();
@@ -40,6 +41,7 @@ public final class NatsClock {
 
     private NatsClock(NatsScheduler scheduler) {
         this.scheduler = scheduler;
+        this.timers = new SchedulerTimers(scheduler);
         this.canJump = !(scheduler instanceof SystemScheduler);
         this.lastSchedulerTime = scheduler.nanoTime();
     }
@@ -168,7 +170,7 @@ public final class NatsClock {
             }
         });
         if (canJump) {
-            scheduler.schedule(() -> due.complete(true), delay);
+            timers.add(due, delay);
         }
         return due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
     }

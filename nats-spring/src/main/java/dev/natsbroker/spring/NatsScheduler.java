@@ -8,6 +8,9 @@ import java.util.concurrent.Executor;
  * provisioning follow when the time is moved forward, and go on in real time while it stands still. Declare a bean of this type to run that work on
  * threads of your own, or to move the time in a test. Implementations are thread-safe.
  *
+ * <p>Listeners and locks also run their background work on these threads. Their time, like the outbox's, passes as the system's does, and
+ * jumps forward with this clock.
+ *
  * @since 0.5.0
  */
 public interface NatsScheduler extends Executor {

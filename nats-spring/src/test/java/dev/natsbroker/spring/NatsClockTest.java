@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,62 @@ class NatsClockTest {
 
         await().untilTrue(hasRun);
         assertThat(clock.hasPassed(deadline)).isTrue();
+    }
+
+    /** An application's scheduler, whose time stands still. */
+    private record Own(Executor timers) implements NatsScheduler {
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            NatsScheduler.system().execute(task);
+        }
+
+        @Override
+        public void schedule(Runnable task, Duration delay) {
+            timers.execute(task);
+        }
+    }
+
+    @Test
+    void shouldGoOnWhenItsSchedulerIsShutDown() {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        NatsClock closing = NatsClock.of(new Own(task -> {
+            throw new RejectedExecutionException();
+        }));
+
+        var unused = closing.schedule(() -> hasRun.set(true), Duration.ofMillis(1));
+
+        await().untilTrue(hasRun);
+    }
+
+    @Test
+    void shouldNotFillItsSchedulerWithCancelledTimers() {
+        List<Runnable> kept = new CopyOnWriteArrayList<>();
+        NatsClock own = NatsClock.of(new Own(kept::add));
+
+        for (int i = 0; i < 3; i++) {
+            own.schedule(() -> {}, HOUR).cancel(false);
+        }
+
+        assertThat(kept).hasSize(1);
+    }
+
+    @Test
+    void shouldRunTimersOfOneSecondEachAtItsTime() {
+        Future<?> second = clock.schedule(() -> {}, HOUR.plusMillis(2));
+        Future<?> third = clock.schedule(() -> {}, HOUR.plusMillis(3));
+        Future<?> first = clock.schedule(() -> {}, HOUR.plusMillis(1));
+        scheduler.advance(HOUR);
+
+        for (Future<?> next : List.of(first, second, third)) {
+            assertThat(next).isNotDone();
+            scheduler.advance(Duration.ofMillis(1));
+            assertThat(next).isDone();
+        }
     }
 
     @Test
