@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -154,6 +156,35 @@ class SentOnTest {
             assertWaits(context, "dead.jobs");
             assertEndsIn("DEAD", context);
         });
+    }
+
+    @Test
+    void shouldReportThatTheServerHoldsADeadLetterWhoseStreamIsGone() throws Exception {
+        streams.addStream(stream("DEAD").build());
+        application("shop").run(context -> {
+            streams.deleteStream("DEAD");
+            publish("a", "bad");
+
+            assertWaits(context, "dead.jobs");
+            streams.addStream(stream("DEAD").build());
+
+            awaitDone();
+            assertThat(countIn("DEAD")).isOne();
+            await().until(() -> problemOf(context) == null);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"good, out.a, ''", "good, out.a, ok", "bad, dead.jobs, ''"})
+    void shouldNotTakeTheReplyOfASubscriberForThatOfAStream(String job, String subject, String reply) {
+        operator.createDispatcher(message -> operator.publish(message.getReplyTo(), reply.getBytes(UTF_8)))
+                .subscribe(subject);
+        application("shop", "nats.jetstream.provision=none", "nats.jetstream.streams.OUT.subjects=out.>")
+                .run(context -> {
+                    publish("a", job);
+
+                    assertWaits(context, subject);
+                });
     }
 
     @Test

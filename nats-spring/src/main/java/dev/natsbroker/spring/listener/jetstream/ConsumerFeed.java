@@ -249,6 +249,7 @@ final class ConsumerFeed implements Recovery.Target {
             ackWait = shortest;
             shared.run().opened();
         }
+        serverDeadLetters.follow(info);
         waiting.follow(info);
     }
 

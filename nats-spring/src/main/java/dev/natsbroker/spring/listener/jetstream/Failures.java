@@ -67,7 +67,8 @@ final class Failures {
 
     @Nullable
     String problem() {
-        return unsent.text();
+        String own = unsent.text();
+        return own == null ? server.problem() : own;
     }
 
     void setMaxDeliver(long value) {

@@ -3,12 +3,15 @@ package dev.natsbroker.spring.listener.jetstream.deadletter;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.support.JsonValueUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Knows whether the server dead-letters the messages of a consumer that are terminated or reach max deliver. Thread-safe. */
 public final class ServerDeadLetters {
     private final ConsumerProvisioner consumer;
     private volatile boolean inForce;
+    private volatile boolean wasFailing;
+    private volatile @Nullable String problem;
 
     public ServerDeadLetters(ConsumerProvisioner consumer) {
         this.consumer = consumer;
@@ -22,6 +25,21 @@ public final class ServerDeadLetters {
                         != null;
         inForce = found;
         return found;
+    }
+
+    /** Called with each periodic look at the consumer. One failure is not reported, since an election can cause it. */
+    public void follow(ConsumerInfo info) {
+        long held = JsonValueUtils.readLong(info.getJv(), "num_dead_letters_held", 0);
+        String error = JsonValueUtils.readString(info.getJv(), "dead_letter_error", "");
+        boolean isFailing = held > 0 && !error.isEmpty();
+        problem = isFailing && wasFailing
+                ? "The server cannot store " + held + " of its dead letters, which wait: " + error
+                : null;
+        wasFailing = isFailing;
+    }
+
+    public @Nullable String problem() {
+        return problem;
     }
 
     /** The server's last response. */
