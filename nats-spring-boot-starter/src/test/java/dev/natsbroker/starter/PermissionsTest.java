@@ -13,6 +13,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.Wait;
+import dev.natsbroker.spring.annotation.JetStreamHandler;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.KeyValueListener;
 import dev.natsbroker.spring.annotation.Subscribe;
@@ -62,7 +63,10 @@ class PermissionsTest {
         @Autowired
         NatsLockRegistry locks;
 
-        @JetStreamListener(stream = "ORDERS", consumer = "billing", subjects = "orders.{id}")
+        @JetStreamListener(
+                stream = "ORDERS",
+                consumer = "billing",
+                subjects = {"orders.{id}", "orders.{id}.again"})
         @SendTo("invoices.{id}")
         String bill(String order) {
             return order;
@@ -78,7 +82,10 @@ class PermissionsTest {
             throw new IllegalStateException("No address");
         }
 
-        @JetStreamListener(stream = "DEAD", mode = DeliveryMode.ORDERED)
+        @JetStreamListener(
+                stream = "DEAD",
+                subjects = {"dead.invoices.*", "dead.orders.*"},
+                mode = DeliveryMode.ORDERED)
         void dead(String invoice) {
             calls.add("dead");
         }
@@ -109,7 +116,7 @@ class PermissionsTest {
                 .loadText("""
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: '%s', domain: hub }
-                authorization { users: [ { user: shop, password: secret, %s } ] }
+                authorization { users: [ { user: shop, password: secret, %s }, { user: operator, password: secret } ] }
                 """.formatted(store.resolve(NUID.nextGlobal()), permissions), BrokerOptions.defaults())
                 .options();
         return NatsBroker.start(options);
@@ -162,7 +169,7 @@ class PermissionsTest {
                 .withPropertyValues(
                         property,
                         "nats.jetstream.provision=update",
-                        "nats.jetstream.streams.ORDERS.subjects=orders.*",
+                        "nats.jetstream.streams.ORDERS.subjects=orders.>",
                         "nats.jetstream.streams.ORDERS.partitions=2",
                         "nats.jetstream.key-value-buckets.stock.history=1",
                         "nats.jetstream.object-store-buckets.files.description=Files");
@@ -206,5 +213,31 @@ class PermissionsTest {
                     time.advance(Duration.ofMinutes(2));
                     await().until(() -> health(context).getStatus().equals(Status.UP));
                 });
+    }
+
+    @JetStreamListener(stream = "INVOICES", consumer = "billing")
+    static class Methods {
+        @JetStreamHandler(subjects = "invoices.*")
+        void bill(String invoice) {}
+    }
+
+    @Test
+    void shouldBeUpIfItMayNotRecordItsMethodsInADeclaredConsumer() {
+        String declared = "nats.jetstream.streams.INVOICES.consumers.billing.description=Billing";
+        String denying = "permissions: {publish: {deny: \"$JS.API.CONSUMER.CREATE.>\"}}";
+        try (NatsBroker server = server(denying)) {
+            String[] properties = {declared, "nats.servers=" + server.clientUri()};
+            application(Object.class)
+                    .withPropertyValues(properties)
+                    .withPropertyValues("nats.username=operator")
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            application(Methods.class).withPropertyValues(properties).run(context -> {
+                assertThat(health(context).getStatus())
+                        .as("%s", health(context))
+                        .isEqualTo(Status.UP);
+                assertThat(health(context).getDetails()).containsKey("denied");
+            });
+        }
     }
 }

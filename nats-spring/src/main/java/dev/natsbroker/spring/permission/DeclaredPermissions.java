@@ -91,7 +91,8 @@ record DeclaredPermissions(PermissionList list, String api, Provision provision,
     private void addConsumer(StreamPermissions stream, ConsumerDeclaration consumer) {
         stream.findConsumer(consumer.name());
         if (provision.mayCreate()) {
-            stream.createConsumer(Need.ESSENTIAL, consumer.name());
+            // A listener also tries updates that it can do without, and reports a missing consumer itself.
+            stream.createConsumer(listeners.use(consumer) ? Need.NEEDED : Need.ESSENTIAL, consumer.name());
         }
         if (consumer.configuration().getDeliverSubject() == null) {
             stream.pull(consumer.name());

@@ -11,12 +11,12 @@ import dev.natsbroker.spring.listener.kv.KeyValueListenerContainer;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.permission.Permission.Need;
 import dev.natsbroker.spring.support.SubjectOverlap;
+import dev.natsbroker.spring.topology.ConsumerDeclaration;
 import dev.natsbroker.spring.topology.SubjectFilters;
 import dev.natsbroker.spring.topology.Topology;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +29,7 @@ final class ListenerPermissions {
     private final String api;
     private final Topology topology;
     private final List<String> deadLetters = new ArrayList<>();
-    private final Set<String> consumed = new HashSet<>();
+    private final List<ConsumerSettings> consumers = new ArrayList<>();
 
     ListenerPermissions(PermissionList list, String api, Topology topology) {
         this.list = list;
@@ -71,7 +71,7 @@ final class ListenerPermissions {
         ConsumerSettings consumer = listener.getConsumerSettings();
         ListenerSettings settings = listener.getListenerSettings();
         String prefix = settings.jetStreamOptions().getPrefix();
-        consumed.add(consumer.stream());
+        consumers.add(consumer);
         new StreamPermissions(list, prefix, consumer.stream()).find(Need.ESSENTIAL);
         Set<String> streams = new LinkedHashSet<>(DeclaredPermissions.partitionsOf(topology, consumer.stream()));
         streams.addAll(listener.getStreams());
@@ -159,6 +159,12 @@ final class ListenerPermissions {
     }
 
     boolean read(String stream) {
-        return consumed.contains(stream);
+        return consumers.stream().anyMatch(each -> each.stream().equals(stream));
+    }
+
+    boolean use(ConsumerDeclaration declared) {
+        return consumers.stream()
+                .anyMatch(each -> each.stream().equals(declared.stream())
+                        && declared.name().equals(each.consumer()));
     }
 }

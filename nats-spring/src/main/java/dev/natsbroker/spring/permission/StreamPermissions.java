@@ -45,10 +45,15 @@ record StreamPermissions(PermissionList list, String api, String stream) {
         list.publish(Need.ESSENTIAL, "find the consumer", api + "CONSUMER.INFO." + stream + "." + consumer);
     }
 
-    /** A single filter is appended to the subject, and can be that of another release. */
+    /** jnats appends a single filter to the subject, and uses the older subject for several. The filters can be those of another release. */
     void createConsumer(Need need, String consumer) {
         String subject = api + "CONSUMER.CREATE." + stream + "." + consumer;
-        list.publish(need, "set up the consumer", subject, subject + ".>");
+        list.publish(
+                need,
+                "set up the consumer",
+                subject,
+                subject + ".>",
+                api + "CONSUMER.DURABLE.CREATE." + stream + "." + consumer);
     }
 
     void pull(String consumer) {
@@ -89,10 +94,11 @@ record StreamPermissions(PermissionList list, String api, String stream) {
         answerFlowControl();
     }
 
-    /** They have random names. */
+    /** They have random names, which jnats leaves out of the subject if there are several filters. */
     private void createTemporaryConsumers() {
         find(Need.ESSENTIAL);
-        list.publish(Need.ESSENTIAL, "create temporary consumers", api + "CONSUMER.CREATE." + stream + ".>");
+        String subject = api + "CONSUMER.CREATE." + stream;
+        list.publish(Need.ESSENTIAL, "create temporary consumers", subject, subject + ".>");
     }
 
     private void removeTemporaryConsumers() {
