@@ -19,14 +19,29 @@ public record ClaimedSubjects(SubjectFilters subjects, long sequence) {
 
     /** Null if the consumer has no such record. */
     public static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer) {
+        return in(consumer, KEY);
+    }
+
+    /** The subjects that the consumer has, or has lost without being meant to. */
+    public static SubjectFilters withFilterOf(ConsumerConfiguration consumer) {
+        ClaimedSubjects claimed = in(consumer);
+        SubjectFilters filter = SubjectFilters.of(consumer);
+        return claimed == null ? filter : filter.and(claimed.subjects);
+    }
+
+    static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer, String key) {
         List<String> words =
-                List.of(consumer.getMetadata().getOrDefault(KEY, "").split(" ", -1));
+                List.of(consumer.getMetadata().getOrDefault(key, "").split(" ", -1));
         return words.get(0).matches("\\d{1,18}")
                 ? new ClaimedSubjects(SubjectFilters.of(words.subList(1, words.size())), Long.parseLong(words.get(0)))
                 : null;
     }
 
     public ConsumerConfiguration addTo(ConsumerConfiguration consumer) {
-        return ConsumerMetadata.with(consumer, KEY, sequence + " " + String.join(" ", subjects.subjects()));
+        return addTo(consumer, KEY);
+    }
+
+    ConsumerConfiguration addTo(ConsumerConfiguration consumer, String key) {
+        return ConsumerMetadata.with(consumer, key, sequence + " " + String.join(" ", subjects.subjects()));
     }
 }

@@ -34,9 +34,30 @@ public final class ConsumerUpdate {
     /** Sends nothing if nothing changes, because a server applies an update even over one that another instance has just made. */
     public ConsumerInfo send(JetStreamManagement jetStream) throws IOException, JetStreamApiException {
         ConsumerConfiguration updated = stillRelaxed(withClaims(overwrites ? declared : merged()));
+        if (overwrites && !SubjectFilters.of(updated).covers(ClaimedSubjects.withFilterOf(present))) {
+            return dropSubjects(jetStream, updated);
+        }
         return DeclaredFields.areEqual(updated, existing.getConsumerConfiguration())
                 ? existing
                 : jetStream.updateConsumer(existing.getStreamName(), updated);
+    }
+
+    /** Takes two updates, because only the answer to the first tells how far the consumer has come with these subjects. */
+    private ConsumerInfo dropSubjects(JetStreamManagement jetStream, ConsumerConfiguration updated)
+            throws IOException, JetStreamApiException {
+        SubjectFilters former = ClaimedSubjects.withFilterOf(present);
+        DroppedSubjects earlier = DroppedSubjects.in(present);
+        if (earlier != null && existing.getNumAckPending() > 0) {
+            former = former.and(earlier.subjects());
+        }
+        SubjectFilters dropped = new SubjectFilters(former.outside(SubjectFilters.of(updated)));
+        String stream = existing.getStreamName();
+        ConsumerInfo narrowed = jetStream.updateConsumer(
+                stream, new DroppedSubjects(dropped, DroppedSubjects.UNKNOWN_SEQUENCE).addTo(updated));
+        long last = Math.max(
+                existing.getDelivered().getStreamSequence(),
+                narrowed.getDelivered().getStreamSequence());
+        return jetStream.updateConsumer(stream, new DroppedSubjects(dropped, last).addTo(updated));
     }
 
     private ConsumerConfiguration merged() {

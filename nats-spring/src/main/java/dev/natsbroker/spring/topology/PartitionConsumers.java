@@ -84,12 +84,20 @@ record PartitionConsumers(Connection connection, JetStreamManagement jetStream, 
     }
 
     private ConsumerConfiguration copyOf(ConsumerConfiguration consumer, int parent, int child) {
-        Map<String, String> metadata = withoutServerKeys(consumer.getMetadata());
+        Map<String, String> metadata =
+                withoutServerKeys(withoutSequences(consumer).getMetadata());
         String deadLetters = deadLetterSubject(consumer, parent, child);
         return ConsumerConfiguration.builder(consumer)
                 .metadata(deadLetters == null ? metadata : BrokerMetadata.DEAD_LETTER.with(metadata, deadLetters))
                 .deliverSubject(consumer.getDeliverSubject() == null ? null : connection.createInbox())
                 .build();
+    }
+
+    /** Those of the parent mean nothing in a new partition. */
+    private static ConsumerConfiguration withoutSequences(ConsumerConfiguration consumer) {
+        ClaimedSubjects claimed = ClaimedSubjects.in(consumer);
+        ConsumerConfiguration copy = ConsumerMetadata.with(consumer, DroppedSubjects.KEY, null);
+        return claimed == null ? copy : new ClaimedSubjects(claimed.subjects(), 0).addTo(copy);
     }
 
     static Map<String, String> withoutServerKeys(Map<String, String> metadata) {

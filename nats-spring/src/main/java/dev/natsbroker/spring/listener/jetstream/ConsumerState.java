@@ -44,7 +44,7 @@ final class ConsumerState {
 
     /** Takes over the deliveries that are for another release of the application. Its methods return whether it has. */
     interface OtherReleases {
-        /** If the listener has not asked for the subject. */
+        /** If the listener has not asked for the subject. May block. */
         boolean takeUnasked(Delivery delivery);
 
         /** If the delivery has failed for lack of a method that another release has. May block. */

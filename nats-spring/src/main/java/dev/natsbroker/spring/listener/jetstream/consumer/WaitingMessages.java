@@ -2,22 +2,20 @@ package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.support.SubjectMatcher;
-import dev.natsbroker.spring.topology.ClaimedSubjects;
-import dev.natsbroker.spring.topology.Provision;
+import dev.natsbroker.spring.listener.jetstream.consumer.SubjectOwners.Owner;
+import dev.natsbroker.spring.partition.ReadOrder;
 import dev.natsbroker.spring.topology.SkippedMessages;
-import dev.natsbroker.spring.topology.SubjectFilters;
 import io.nats.client.Message;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -46,7 +44,10 @@ public final class WaitingMessages {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final Lock lock = new ReentrantLock();
 
-    private volatile SubjectFilters asked = SubjectFilters.of(List.of());
+    /** Up to this stream sequence, a subject without an owner needs no further look at the consumer. */
+    private volatile long checkedUpTo;
+
+    private volatile SubjectOwners owners = SubjectOwners.ALL_OWN;
     private volatile Duration holdTime = HOLD_MAX;
     private volatile boolean isOpen;
     private volatile long followDue;
@@ -63,6 +64,7 @@ public final class WaitingMessages {
     /** Called before the consumer's first message. */
     public void open(ConsumerInfo info) {
         isOpen = true;
+        checkedUpTo = 0;
         note(info);
     }
 
@@ -83,40 +85,45 @@ public final class WaitingMessages {
         }
     }
 
-    private void note(ConsumerInfo info) {
+    private SubjectOwners note(ConsumerInfo info) {
         ConsumerConfiguration consumer = info.getConsumerConfiguration();
-        boolean isUsedAsItIs = listener.provision() == Provision.NONE && ClaimedSubjects.in(consumer) == null;
-        asked = asReceived(isUsedAsItIs ? listener.subjects().and(SubjectFilters.of(consumer)) : listener.subjects());
+        SubjectOwners present = SubjectOwners.of(listener, consumer);
+        owners = present;
         if (consumer.getAckWait() != null) {
             holdTime = Collections.min(List.of(HOLD_MAX, consumer.getAckWait().dividedBy(3)));
         }
         holdup.noteConsumer(info);
+        return present;
     }
 
-    /** A connection without UTF-8 subjects makes a character of each byte, with its sign. */
-    private static SubjectFilters asReceived(SubjectFilters filters) {
-        List<String> spellings = new ArrayList<>(filters.subjects());
-        for (String subject : filters.subjects()) {
-            StringBuilder widened = new StringBuilder();
-            for (byte each : subject.getBytes(StandardCharsets.UTF_8)) {
-                widened.append((char) each);
-            }
-            spellings.add(widened.toString());
-        }
-        return new SubjectFilters(spellings.stream().distinct().toList());
-    }
-
-    /** Takes a message over unless the listener has asked for its subject, and returns whether it has. Does not block. */
+    /** Takes a message over if its subject is another release's or dropped, and returns whether it has. Blocks if the subject is unknown. */
     public boolean takeIfUnasked(Message message) {
-        boolean isUnasked = !isAmong(asked, message);
+        boolean isUnasked = switch (owners.ownerOf(message)) {
+            case THIS_RELEASE -> false;
+            case OTHER_RELEASE, NOBODY -> true;
+            case UNKNOWN -> message.metaData().streamSequence() > checkedUpTo && isUnaskedNow(message);
+        };
         if (isUnasked) {
             take(message);
         }
         return isUnasked;
     }
 
-    private static boolean isAmong(SubjectFilters filters, Message message) {
-        return SubjectMatcher.anyMatches(filters.subjects(), message.getSubject());
+    /** What the consumer's present state does not explain goes to the method. Without an answer the message waits, if it can. */
+    private boolean isUnaskedNow(Message message) {
+        try {
+            ConsumerInfo info = provisioner.find();
+            if (info != null && ReadOrder.isFromLeader(info.getClusterInfo())) {
+                Owner owner = note(info).ownerOf(message);
+                if (owner == Owner.UNKNOWN) {
+                    checkedUpTo = info.getDelivered().getStreamSequence();
+                }
+                return owner == Owner.OTHER_RELEASE || owner == Owner.NOBODY;
+            }
+        } catch (NatsException e) {
+            log.debug("The subjects of the {} are unknown", listener.describe(), e);
+        }
+        return listener.ackPolicy() != AckPolicy.None;
     }
 
     /** Takes over a message for which the listener has no method, unless no other release has one either. Blocks. */
@@ -174,29 +181,23 @@ public final class WaitingMessages {
                 messages.forEach(this::release);
                 return true;
             }
-            note(info);
-            return settle(messages, info);
+            return ReadOrder.isFromLeader(info.getClusterInfo()) && settle(messages, info);
         } catch (RuntimeException e) {
             log.debug("Messages of the {} cannot be returned now", listener.describe(), e);
-            if (!isOpen) {
-                messages.forEach(this::release); // they come again after their ack wait
-            }
             return false;
         } finally {
+            if (!isOpen) {
+                messages.forEach(this::release); // what was not returned comes again after its ack wait
+            }
             lock.unlock();
         }
     }
 
     private boolean settle(List<Message> messages, ConsumerInfo info) {
-        ConsumerConfiguration consumer = info.getConsumerConfiguration();
-        ClaimedSubjects claimed = ClaimedSubjects.in(consumer);
-        SubjectFilters wanted = asReceived(
-                claimed == null
-                        ? SubjectFilters.of(consumer)
-                        : SubjectFilters.of(consumer).and(claimed.subjects()));
+        SubjectOwners present = note(info);
         List<Message> waiting = new ArrayList<>();
         List<Message> dropped = new ArrayList<>();
-        messages.forEach(message -> (isAmong(wanted, message) ? waiting : dropped).add(message));
+        messages.forEach(message -> (present.ownerOf(message) == Owner.NOBODY ? dropped : waiting).add(message));
         boolean areReturned = waiting.isEmpty() || giveBack(waiting, info);
         if (!dropped.isEmpty()) {
             drop(dropped);
@@ -221,14 +222,17 @@ public final class WaitingMessages {
     }
 
     private boolean isForOthers(Message message, ConsumerConfiguration consumer) {
-        return !isAmong(asked, message) || provisioner.methods().hasOtherFor(message.getSubject(), consumer);
+        return owners.ownerOf(message) == Owner.OTHER_RELEASE
+                || provisioner.methods().hasOtherFor(message.getSubject(), consumer);
     }
 
     /** Short at first, because the other release may be running. However many wait, about a thousand come again in a second. */
     private static Duration delayOf(Message message, ConsumerInfo info) {
         long growing =
                 Math.min(STEP.toMillis() * message.metaData().deliveredCount(), ConsumerWatch.INTERVAL.toMillis());
-        return Duration.ofMillis(Math.max(growing, Math.min(info.getRedelivered(), info.getNumAckPending())));
+        long mean = Math.max(growing, Math.min(info.getRedelivered(), info.getNumAckPending()));
+        // A server serves the instances in turn, so messages that keep their order can miss theirs for ever.
+        return Duration.ofMillis(mean / 2 + ThreadLocalRandom.current().nextLong(mean + 1));
     }
 
     /** An acknowledgement would delete them from a work queue, where another consumer may be taking their subject over. */
