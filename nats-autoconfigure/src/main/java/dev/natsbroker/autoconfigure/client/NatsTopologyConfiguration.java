@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.topology.ConsumerDeclaration;
 import dev.natsbroker.spring.topology.Topology;
@@ -40,5 +41,11 @@ class NatsTopologyConfiguration {
         NatsProperties.JetStream jetStream = properties.getJetstream();
         return new TopologyProvisioner(
                 connectionFactory, topology, jetStream.getProvision(), jetStream.getProvisionTimeout());
+    }
+
+    @Bean
+    ListenerSubjectsProvisioner natsListenerSubjectsProvisioner(
+            ObjectProvider<NatsListenerEndpointRegistry> registries) {
+        return new ListenerSubjectsProvisioner(registries);
     }
 }

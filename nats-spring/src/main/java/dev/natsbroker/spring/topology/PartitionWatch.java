@@ -9,23 +9,28 @@ import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Looks after the declared streams of a running application. It finishes a change of partitions whose instance has crashed, and tells the connection of
- * one, which a core publish would never notice. Thread-safe; one check runs at a time.
+ * one, which a core publish would never notice. At first it also restores {@link UndoneSubjects}. Thread-safe; one check runs at a time.
  */
 final class PartitionWatch {
     private static final Logger log = LoggerFactory.getLogger(PartitionWatch.class);
 
+    /** Long enough for an update that was under way at the start. A later change is deliberate. */
+    private static final int CHECKS_OF_SUBJECTS = 6;
+
     private final NatsConnectionFactory connections;
     private final Provision provision;
-    private final List<String> streams;
+    private final Map<String, StreamConfiguration> streams;
+    private final AtomicLong checks = new AtomicLong();
     /** The count with which each was last seen complete. */
     private final Map<String, Integer> complete = new ConcurrentHashMap<>();
 
@@ -34,7 +39,7 @@ final class PartitionWatch {
     PartitionWatch(NatsConnectionFactory connections, Topology topology, Provision provision) {
         this.connections = connections;
         this.provision = provision;
-        this.streams = List.copyOf(topology.streams().keySet());
+        this.streams = topology.streams();
     }
 
     void start() {
@@ -49,12 +54,27 @@ final class PartitionWatch {
 
     private void checkAll() {
         Connection connection = connections.getConnectionIfPresent();
-        for (String stream : streams) {
+        boolean checksSubjects = provision.mayUpdate() && checks.incrementAndGet() <= CHECKS_OF_SUBJECTS;
+        streams.forEach((stream, declared) -> {
             if (!isStopped && connection != null && connection.getStatus() == Connection.Status.CONNECTED) {
                 check(connection, stream);
+                if (checksSubjects) {
+                    checkSubjects(connection, stream, declared);
+                }
             }
-        }
+        });
         start();
+    }
+
+    private void checkSubjects(Connection connection, String stream, StreamConfiguration declared) {
+        try {
+            PartitionRoutes routes =
+                    connections.producerOf(connection).partitions().routes();
+            new UndoneSubjects(new StreamProvisioning(connection, connections.getJetStreamOptions(), Provision.UPDATE))
+                    .restore(declared, routes.confirmed(stream));
+        } catch (RuntimeException e) {
+            log.warn("The subjects of stream '{}' could not be checked or restored: {}", stream, e.getMessage());
+        }
     }
 
     private void check(Connection connection, String stream) {
@@ -82,9 +102,10 @@ final class PartitionWatch {
             return provision != Provision.NONE && PartitionState.RETIRED.holdsFor(server.infoOf(stream));
         }
         Partitioning found = server.find(stream);
-        return found != null
-                && found.serves(known)
-                && !found.history().isEmpty()
-                && found.count() != complete.getOrDefault(stream, 0);
+        if (found == null || !found.serves(known)) {
+            return false;
+        }
+        boolean hasMoreSubjects = !SubjectFilters.of(known.filters()).covers(SubjectFilters.of(found.filters()));
+        return hasMoreSubjects || (!found.history().isEmpty() && found.count() != complete.getOrDefault(stream, 0));
     }
 }

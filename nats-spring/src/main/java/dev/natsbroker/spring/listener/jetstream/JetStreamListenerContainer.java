@@ -184,6 +184,23 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     }
 
     /**
+     * Gives an existing consumer the subjects that the start would add, if there is a connection. Blocks.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void addSubjects() {
+        Connection connection = getConnectionFactory().getConnectionIfPresent();
+        if (connection != null && consumer.provision().mayUpdate() && consumer.mode() != DeliveryMode.ORDERED) {
+            var finder = new StreamFinder(connection, consumer.stream(), streams::find, settings.jetStreamOptions());
+            for (String stream : finder.existing(JetStreamConsumption.partitionRules(consumer, settings))) {
+                JetStreamConsumption.provisioner(connection, consumer.on(stream), settings, handlers)
+                        .addSubjects();
+            }
+        }
+    }
+
+    /**
      * For a caller that fetches the messages of this listener's consumer itself, from its stream or from one partition. Blocks.
      *
      * @hidden

@@ -10,6 +10,7 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
@@ -274,5 +275,45 @@ class ChangedConsumerTest {
         publish("a", "b", "c", "d");
 
         passTimeUntil(() -> handled.containsAll(events));
+    }
+
+    @Test
+    void shouldHandleAnotherSubjectThatNoReleaseHasClaimedOrDropped() throws Exception {
+        fixture.createStream();
+        listener(release("a", "b").provision(Provision.CREATE)).provision();
+        publish("b");
+        var unfinished = nats.client()
+                .getConsumerContext(fixture.stream(), consumer().getDurable())
+                .next();
+        narrowTo("a");
+        unfinished.nak();
+
+        start(release("a").provision(Provision.CREATE));
+
+        fixture.awaitAllAcknowledged(1);
+        assertThat(handled).containsExactly("b");
+    }
+
+    @Test
+    void shouldGoBackForAnAddedSubjectIfTheUpdateFailsAtFirst() throws Exception {
+        fixture.management().addStream(withMaxAckPending(10));
+        publish("b", "first");
+        start(release("first", "a").maxAckPending(10));
+        fixture.awaitAllAcknowledged(2);
+        JetStreamListenerContainer next = start(release("first", "a", "b").maxAckPending(20));
+        await().until(() -> next.getProblem() != null);
+        publish("b", "a");
+        fixture.awaitAllAcknowledged(4);
+
+        fixture.management().updateStream(withMaxAckPending(20));
+
+        passTimeUntil(() -> handled.contains("b"));
+        assertThat(handled).containsOnlyOnce("first", "b");
+    }
+
+    private StreamConfiguration withMaxAckPending(int limit) {
+        return StreamConfiguration.builder(fixture.streamConfiguration())
+                .consumerLimits(ConsumerLimits.builder().maxAckPending(limit).build())
+                .build();
     }
 }

@@ -28,7 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerConsumer> {
     public static final Duration PUSH_HEARTBEAT = Duration.ofSeconds(5);
 
+    private static final Duration OPTIONAL_REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
     private final Connection connection;
+
+    /** For a request that the start can do without: one that the user may not send ends only with its timeout. */
+    private final JetStreamOptions impatient;
+
     private final ListenerConsumer settings;
     private final @Nullable DeadLetterProvisioner deadLetters;
     private final @Nullable MessageKeyOrder byKey;
@@ -51,6 +57,9 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             ClaimedMethods methods) {
         super(connection, options, settings.provision(), Wisher.LISTENER);
         this.connection = connection;
+        this.impatient = JetStreamOptions.builder(options)
+                .requestTimeout(OPTIONAL_REQUEST_TIMEOUT)
+                .build();
         this.settings = settings;
         this.methods = methods;
         this.filters = new FilterHistory(settings);
@@ -73,6 +82,14 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         return info;
     }
 
+    /** Provisions the consumer only if it exists, and lacks a subject of the listener. */
+    public void addSubjects() {
+        ConsumerInfo info = find();
+        if (info != null && !SubjectFilters.of(info.getConsumerConfiguration()).covers(settings.subjects())) {
+            consumer();
+        }
+    }
+
     private ConsumerInfo align(JetStreamManagement jetStream, ConsumerInfo found) throws IOException {
         ConsumerInfo info = byKey == null ? found : byKey.align(jetStream, found);
         KeyOrder order = KeyOrder.of(settings);
@@ -90,7 +107,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             info = deadLetters.align(jetStream, info);
         }
         if (settings.provision().mayCreate()) {
-            info = methods.align(jetStream, info);
+            info = methods.align(connection.jetStreamManagement(impatient), info);
         }
         filters.catchUp(jetStream, info);
         return info;

@@ -26,6 +26,9 @@ final class FilterHistory {
 
     private volatile @Nullable SkippedMessages skipped;
 
+    /** What the consumer skips if the first update fails, while the application runs and may publish its new subjects. */
+    private volatile @Nullable SkippedMessages sinceFirstUpdate;
+
     FilterHistory(ListenerConsumer listener) {
         this.listener = listener;
     }
@@ -45,6 +48,7 @@ final class FilterHistory {
     /** Called when the consumer was created again. */
     synchronized void forget() {
         intact = null;
+        sinceFirstUpdate = null;
         skipped = null;
     }
 
@@ -62,6 +66,11 @@ final class FilterHistory {
         if (!overwrites) {
             SkippedMessages.requireNone(jetStream, info, listener.subjects());
         }
+        if (sinceFirstUpdate != null) {
+            skipped = sinceFirstUpdate;
+            return;
+        }
+        sinceFirstUpdate = new SkippedMessages(missing, info.getDelivered().getStreamSequence());
         log.warn(
                 "The {} gets the subjects {} from its present position on; to handle their earlier messages, replay the listener",
                 listener.describe(),
@@ -91,7 +100,7 @@ final class FilterHistory {
             if (intact != null) {
                 throw e;
             }
-            log.warn("{}", e.getMessage()); // they are older than the listener's subjects, and stay in their work queue
+            log.warn("{}", e.getMessage()); // they are older than the listener's subjects, and stay in their stream
         }
         intact = info;
         skipped = null;

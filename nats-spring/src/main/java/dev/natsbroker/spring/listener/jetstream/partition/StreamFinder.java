@@ -65,6 +65,22 @@ public final class StreamFinder {
         return found;
     }
 
+    /** The names of the streams that take its messages now. Creates nothing, and fails if partitions break the rules. */
+    public List<String> existing(PartitionRules rules) {
+        StreamInfo plain = streams.find(name);
+        if (PartitionState.OPEN.holdsFor(plain)) {
+            return List.of(name);
+        }
+        StreamConfiguration declared = definitions.apply(name);
+        boolean isYetToBeCreated = plain == null && declared != null && Partitioning.declaredBy(declared) == null;
+        Partitioning partitioning = isYetToBeCreated ? null : lookUp();
+        if (partitioning == null) {
+            return List.of();
+        }
+        rules.check(partitioning);
+        return partitioning.streams();
+    }
+
     private Found findOrCreate() {
         StreamInfo existing = streams.find(name);
         if (existing != null) {
