@@ -144,7 +144,8 @@ public final class Producer {
         PendingPublish publish = updateAndGet(call.calledAt(), now -> {
             String key = message.key();
             KeyChain chain = key == null ? null : ledger.chains().forBlockingCall(key, policy, now);
-            PendingPublish added = add(ledger.admit(call, chain, chain != null), routed, null, now);
+            boolean isOrdered = chain != null || followsLookup(call, routed, now);
+            PendingPublish added = add(ledger.admit(call, chain, isOrdered), routed, null, now);
             sender.flush();
             return added;
         });
@@ -233,6 +234,11 @@ public final class Producer {
 
     private boolean waitsForLookup(PublishCall call, Routed routed) {
         return routed.needsLookup() || unrouted.hasBacklogFor(call.message().subject());
+    }
+
+    /** Whether earlier messages may still be unsent, although their callers have gone on while the partitions were looked up. */
+    private boolean followsLookup(PublishCall call, Routed routed, long now) {
+        return routed.stream() != null && (waitsForLookup(call, routed) || wouldWaitForSession(routed, now));
     }
 
     private void awaitLookup(String subject) {

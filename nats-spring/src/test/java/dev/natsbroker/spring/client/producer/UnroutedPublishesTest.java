@@ -86,6 +86,21 @@ class UnroutedPublishesTest {
     }
 
     @Test
+    void shouldNotLetABlockingPublishOvertakeThoseThatWait() throws Exception {
+        stopServer();
+        publish(200);
+        CompletableFuture<PublishAck> last = new CompletableFuture<>();
+        Thread caller = new Thread(() -> last.complete(
+                template.to(subject).timeout(LIMIT).payload("last").publish()));
+        caller.start();
+        await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+
+        nats.restart();
+
+        assertThat(last).succeedsWithin(LIMIT).extracting(PublishAck::getSeqno).isEqualTo(201L);
+    }
+
+    @Test
     void shouldCountTheLookupTowardsTheTimeout() throws Exception {
         connections.setScheduler(clock);
         stopServer();
