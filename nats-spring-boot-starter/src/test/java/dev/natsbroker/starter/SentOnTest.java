@@ -251,6 +251,21 @@ class SentOnTest {
     }
 
     @Test
+    void shouldSendResultsToSubscribersBesideThoseForADeclaredStreamOfAnotherAccount() throws Exception {
+        try (Connection bank = Nats.connect(urlOf("bank"))) {
+            bank.jetStreamManagement().addStream(stream("OUT").build());
+            application("shop", "nats.jetstream.provision=none", "nats.jetstream.streams.OUT.subjects=out.bank")
+                    .run(context -> {
+                        publish("bank", "good");
+                        publish("a", "good");
+
+                        await().until(() -> countIn("JOBS") == 0 || problemOf(context) != null);
+                        assertThat(countIn("JOBS")).isZero();
+                    });
+        }
+    }
+
+    @Test
     void shouldKeepAJobWhoseResultForSubscribersIsDenied() {
         application("mute").run(context -> {
             publish("a", "good");

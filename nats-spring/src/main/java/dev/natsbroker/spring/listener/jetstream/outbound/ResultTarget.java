@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream.outbound;
 
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;
+import dev.natsbroker.spring.support.Denials;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -39,7 +40,7 @@ final class ResultTarget {
         SUBSCRIBERS,
         /** Other values of the placeholders may still be meant for subscribers. */
         LISTED_STREAM,
-        /** One that the server does not list for this user. */
+        /** One that the server does not list for this user. No answer could mean that it has no leader, so all results wait for one. */
         UNLISTED_STREAM
     }
 
@@ -105,19 +106,28 @@ final class ResultTarget {
 
     private PublishAck storeInListed(Message source, Result result, String id) {
         note(Receiver.LISTED_STREAM);
-        if (withStream.size() < SUBJECTS_KNOWN_MAX) {
-            withStream.add(result.subject());
-        }
+        remember(result.subject());
         return store(source, result, id);
     }
 
+    private void remember(String subject) {
+        if (withStream.size() < SUBJECTS_KNOWN_MAX) {
+            withStream.add(subject);
+        }
+    }
+
     private PublishAck storeInUnlisted(Message source, Result result, String id) {
-        if (receiver.get() != Receiver.NOBODY) { // it has answered before, and subscribers should get no repeats
+        boolean isDenied = Denials.wasRequestDenied(source.getConnection(), "STREAM.NAMES");
+        // A server that has answered before will do so again, and subscribers should get no repeats meanwhile.
+        if (!isDenied && receiver.get() != Receiver.NOBODY) {
             throw new NatsConnectionException(
                     "The server does not say whether a stream has the subject '" + result.subject() + "'", null);
         }
         PublishAck ack = store(source, result, id);
-        note(Receiver.UNLISTED_STREAM);
+        remember(result.subject());
+        if (isDenied) {
+            note(Receiver.UNLISTED_STREAM);
+        }
         return ack;
     }
 
