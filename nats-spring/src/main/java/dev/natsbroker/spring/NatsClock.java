@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class NatsClock {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final NatsScheduler scheduler;
+    private final ReentrantLock lock = new ReentrantLock();
     private final SchedulerTimers timers;
     private final boolean canJump;
 
@@ -65,17 +67,22 @@ public final class NatsClock {
     }
 
     /** The system's time is read on both sides, so that a scheduler in real time never seems to have jumped. */
-    private synchronized long timeWithJumps() {
-        long before = System.nanoTime();
-        long schedulerTime = scheduler.nanoTime();
-        long after = System.nanoTime();
-        long moved = schedulerTime - lastSchedulerTime;
-        if (moved > after - lastSystemTime + 2 * POLL_NANOS) {
-            skippedNanos += moved;
+    private long timeWithJumps() {
+        lock.lock();
+        try {
+            long before = System.nanoTime();
+            long schedulerTime = scheduler.nanoTime();
+            long after = System.nanoTime();
+            long moved = schedulerTime - lastSchedulerTime;
+            if (moved > after - lastSystemTime + 2 * POLL_NANOS) {
+                skippedNanos += moved;
+            }
+            lastSystemTime = before;
+            lastSchedulerTime = schedulerTime;
+            return after + skippedNanos;
+        } finally {
+            lock.unlock();
         }
-        lastSystemTime = before;
-        lastSchedulerTime = schedulerTime;
-        return after + skippedNanos;
     }
 
     public long deadlineAfter(Duration time) {

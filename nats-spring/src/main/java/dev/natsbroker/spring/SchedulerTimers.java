@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ final class SchedulerTimers {
     private record Group(long start, Map<CompletableFuture<Boolean>, Long> deadlines) {}
 
     private final NatsScheduler scheduler;
+    private final ReentrantLock lock = new ReentrantLock();
     private final Map<Long, Group> bySecond = new HashMap<>();
 
     SchedulerTimers(NatsScheduler scheduler) {
@@ -29,22 +31,30 @@ final class SchedulerTimers {
     }
 
     /** Completes a timer with true after a delay, unless the scheduler is shut down. */
-    synchronized void add(CompletableFuture<Boolean> timer, Duration delay) {
-        long deadline = scheduler.nanoTime() + delay.toNanos();
-        Group present = bySecond.get(secondOf(deadline));
-        boolean isFirst = present == null || deadline < present.start;
-        Group group = isFirst ? new Group(deadline, new ConcurrentHashMap<>()) : Objects.requireNonNull(present);
-        group.deadlines.put(timer, deadline);
-        var unused = timer.thenRun(() -> group.deadlines.remove(timer));
-        if (isFirst) {
-            bySecond.put(secondOf(deadline), group);
-            runAt(deadline, () -> dissolve(group));
+    void add(CompletableFuture<Boolean> timer, Duration delay) {
+        lock.lock();
+        try {
+            long deadline = scheduler.nanoTime() + delay.toNanos();
+            Group present = bySecond.get(secondOf(deadline));
+            boolean isFirst = present == null || deadline < present.start;
+            Group group = isFirst ? new Group(deadline, new ConcurrentHashMap<>()) : Objects.requireNonNull(present);
+            group.deadlines.put(timer, deadline);
+            var unused = timer.thenRun(() -> group.deadlines.remove(timer));
+            if (isFirst) {
+                bySecond.put(secondOf(deadline), group);
+                runAt(deadline, () -> dissolve(group));
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
     private void dissolve(Group group) {
-        synchronized (this) {
+        lock.lock();
+        try {
             bySecond.remove(secondOf(group.start), group);
+        } finally {
+            lock.unlock();
         }
         group.deadlines.forEach((timer, deadline) -> runAt(deadline, () -> timer.complete(true)));
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ public final class DeniedSubjects {
     private record Occurrence(Connection connection, long reconnects, long nanos) {}
 
     private final Supplier<NatsClock> clock;
+    private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, Occurrence> publishes = new LinkedHashMap<>();
     private final Map<String, Occurrence> subscriptions = new LinkedHashMap<>();
 
@@ -38,9 +40,14 @@ public final class DeniedSubjects {
         this.clock = clock;
     }
 
-    public synchronized void onError(Connection connection, String error) {
-        note(publishes, Denials.publishSubjectIn(error), connection);
-        note(subscriptions, Denials.subscriptionSubjectIn(error), connection);
+    public void onError(Connection connection, String error) {
+        lock.lock();
+        try {
+            note(publishes, Denials.publishSubjectIn(error), connection);
+            note(subscriptions, Denials.subscriptionSubjectIn(error), connection);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void note(Map<String, Occurrence> denied, @Nullable String reported, Connection connection) {
@@ -60,9 +67,14 @@ public final class DeniedSubjects {
     }
 
     /** The latest denials since the connection was last established. */
-    public synchronized List<Denial> all() {
-        return Stream.concat(current(subscriptions, true), current(publishes, false))
-                .toList();
+    public List<Denial> all() {
+        lock.lock();
+        try {
+            return Stream.concat(current(subscriptions, true), current(publishes, false))
+                    .toList();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Stream<Denial> current(Map<String, Occurrence> denied, boolean isSubscription) {

@@ -11,6 +11,7 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.RetentionPolicy;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ final class FilterHistory {
     private static final Logger log = LoggerFactory.getLogger(FilterHistory.class);
 
     private final ListenerConsumer listener;
+    private final ReentrantLock lock = new ReentrantLock();
 
     /** The last state in which the consumer had all subjects of the listener; null if it was never seen so. */
     private volatile @Nullable ConsumerInfo intact;
@@ -34,22 +36,32 @@ final class FilterHistory {
     }
 
     /** Notes the state of the consumer, and returns whether it has lost a subject whose messages it has yet to deliver. */
-    synchronized boolean hasLoss(ConsumerInfo info) {
-        List<String> missing = missingIn(info);
-        ConsumerInfo last = intact;
-        if (skipped == null && missing.isEmpty()) {
-            intact = info;
-        } else if (last != null && !missing.isEmpty()) {
-            skipped = new SkippedMessages(missing, last.getDelivered().getStreamSequence());
+    boolean hasLoss(ConsumerInfo info) {
+        lock.lock();
+        try {
+            List<String> missing = missingIn(info);
+            ConsumerInfo last = intact;
+            if (skipped == null && missing.isEmpty()) {
+                intact = info;
+            } else if (last != null && !missing.isEmpty()) {
+                skipped = new SkippedMessages(missing, last.getDelivered().getStreamSequence());
+            }
+            return skipped != null;
+        } finally {
+            lock.unlock();
         }
-        return skipped != null;
     }
 
     /** Called when the consumer was created again. */
-    synchronized void forget() {
-        intact = null;
-        sinceFirstUpdate = null;
-        skipped = null;
+    void forget() {
+        lock.lock();
+        try {
+            intact = null;
+            sinceFirstUpdate = null;
+            skipped = null;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Called before an update gives the consumer the listener's subjects. */

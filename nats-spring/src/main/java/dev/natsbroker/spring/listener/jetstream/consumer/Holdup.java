@@ -5,6 +5,7 @@ import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ final class Holdup {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(5);
 
     private final String consumer;
+    private final ReentrantLock lock = new ReentrantLock();
     private final NatsClock clock;
 
     /** That of a message that has waited since the ack floor last moved; null if none has. */
@@ -32,31 +34,47 @@ final class Holdup {
         this.logDue = clock.nanoTime();
     }
 
-    synchronized void noteConsumer(ConsumerInfo info) {
-        if (info.getAckFloor().getStreamSequence() != ackFloor || info.getNumAckPending() == 0) {
-            ackFloor = info.getAckFloor().getStreamSequence();
-            subject = null;
-        }
-        ConsumerConfiguration limits = info.getConsumerConfiguration();
-        // An order by key has a limit of 1.
-        boolean isFull = limits.getMaxAckPending() > 0 && info.getNumAckPending() >= limits.getMaxAckPending();
-        boolean isOrdered = BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT.inForce(limits.getMetadata()) != null;
-        isBlocking = subject != null && clock.hasPassed(toleratedUntil) && (isFull || isOrdered);
-    }
-
-    synchronized void noteWaiting(String waiting) {
-        if (subject == null) {
-            subject = waiting;
-            toleratedUntil = clock.deadlineAfter(TOLERATED);
-        }
-        if (clock.hasPassed(logDue)) {
-            logDue = clock.deadlineAfter(LOG_INTERVAL);
-            log.warn("{}", describe(""));
+    void noteConsumer(ConsumerInfo info) {
+        lock.lock();
+        try {
+            if (info.getAckFloor().getStreamSequence() != ackFloor || info.getNumAckPending() == 0) {
+                ackFloor = info.getAckFloor().getStreamSequence();
+                subject = null;
+            }
+            ConsumerConfiguration limits = info.getConsumerConfiguration();
+            // An order by key has a limit of 1.
+            boolean isFull = limits.getMaxAckPending() > 0 && info.getNumAckPending() >= limits.getMaxAckPending();
+            boolean isOrdered = BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT.inForce(limits.getMetadata()) != null;
+            isBlocking = subject != null && clock.hasPassed(toleratedUntil) && (isFull || isOrdered);
+        } finally {
+            lock.unlock();
         }
     }
 
-    synchronized @Nullable String problem() {
-        return isBlocking ? describe(", and hold up later ones") : null;
+    void noteWaiting(String waiting) {
+        lock.lock();
+        try {
+            if (subject == null) {
+                subject = waiting;
+                toleratedUntil = clock.deadlineAfter(TOLERATED);
+            }
+            if (clock.hasPassed(logDue)) {
+                logDue = clock.deadlineAfter(LOG_INTERVAL);
+                log.warn("{}", describe(""));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Nullable
+    String problem() {
+        lock.lock();
+        try {
+            return isBlocking ? describe(", and hold up later ones") : null;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private String describe(String effect) {
