@@ -255,14 +255,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes>
-              <!-- A member of a package-private interface, which no program could name. -->
-              <exclude>dev.natsbroker.spring.listener.jetstream.MessageSource$Sink</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
       </plugin>
       <!-- The tests of the other Spring modules wait, and reserve ports, in the same way. -->
       <plugin>

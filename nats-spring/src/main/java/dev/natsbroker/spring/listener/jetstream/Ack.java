@@ -33,7 +33,7 @@ public interface Ack {
      * @param indexes of the messages in the batch, from 0
      */
     static Ack ofSome(Ack batch, List<Integer> indexes) {
-        if (batch instanceof DeliveryBatch deliveries) {
+        if (batch instanceof ListenerDelivery.Batch deliveries) {
             return deliveries.of(indexes);
         }
         throw new IllegalArgumentException(batch + " is not the acknowledgement that a batch handler was given");

@@ -65,7 +65,7 @@ final class AwaitedMethod {
     /** @param entry what to record in the method's transaction; null without an inbox */
     @Nullable
     Object call(ListenerMessage message, Ack ack, @Nullable InboxEntry entry) throws Exception {
-        Delivery first = DeliveryBatch.firstOf(ack);
+        Delivery first = ListenerDelivery.Batch.firstOf(ack);
         Object result = entry == null && !advice.isInProxy()
                 ? invoke(message)
                 : callInTransaction(message, ack, entry, new Limits(first));
@@ -76,7 +76,7 @@ final class AwaitedMethod {
     private @Nullable Object callInTransaction(
             ListenerMessage message, Ack ack, @Nullable InboxEntry entry, Limits limits) throws Exception {
         // A reactive transaction is bound to no thread, so an Ack cannot find it by itself.
-        List<ListenerDelivery> held = holdsAcks ? DeliveryBatch.deliveriesOf(ack) : List.of();
+        List<ListenerDelivery> held = holdsAcks ? ListenerDelivery.Batch.deliveriesOf(ack) : List.of();
         held.forEach(ListenerDelivery::holdAck);
         boolean committed = false;
         try {

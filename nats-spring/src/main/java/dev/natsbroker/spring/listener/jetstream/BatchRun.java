@@ -36,7 +36,7 @@ final class BatchRun {
             VirtualMachineError.class);
 
     private final JetStreamBatchHandler handler;
-    private final DeliveryBatch batch;
+    private final ListenerDelivery.Batch batch;
 
     private final Predicate<ListenerDelivery> mayWaitForSchema;
 
@@ -50,7 +50,8 @@ final class BatchRun {
     private int failedAlone;
     private boolean hasSucceeded;
 
-    BatchRun(JetStreamBatchHandler handler, DeliveryBatch batch, Predicate<ListenerDelivery> mayWaitForSchema) {
+    BatchRun(
+            JetStreamBatchHandler handler, ListenerDelivery.Batch batch, Predicate<ListenerDelivery> mayWaitForSchema) {
 
         this.handler = handler;
         this.batch = batch;
@@ -81,7 +82,7 @@ final class BatchRun {
     }
 
     private void call(List<Integer> part) {
-        DeliveryBatch some = batch.of(part);
+        ListenerDelivery.Batch some = batch.of(part);
         TransactionWatch transactions = TransactionWatch.open();
         try (transactions) {
             SchemaWait.run(
@@ -104,7 +105,7 @@ final class BatchRun {
         }
     }
 
-    private void callOnce(DeliveryBatch some) throws Exception {
+    private void callOnce(ListenerDelivery.Batch some) throws Exception {
         ListenerDelivery first = some.deliveries().get(0);
         try {
             handler.onMessages(

@@ -310,7 +310,7 @@ final class Worker implements Runnable {
 
     private void call(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
         deliveries.forEach(delivery -> counters.countReceived());
-        BatchRun run = new BatchRun(batch, new DeliveryBatch(deliveries), this::mayWaitForSchema);
+        BatchRun run = new BatchRun(batch, new ListenerDelivery.Batch(deliveries), this::mayWaitForSchema);
         if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
             deliveries.forEach(delivery -> settle(delivery, null));
         }

@@ -33,7 +33,7 @@ class HeldAcksTest {
     void shouldReleaseEveryDeliveryOfABatchIfAnAckFails() {
         List<ListenerDelivery> batch = List.of(unconfirmable(), unconfirmable());
         batch.forEach(ListenerDelivery::holdAck);
-        new DeliveryBatch(batch).ackSync();
+        new ListenerDelivery.Batch(batch).ackSync();
 
         assertThatIllegalStateException().isThrownBy(() -> Delivery.releaseAcks(batch, true));
 
