@@ -28,12 +28,35 @@ public interface JetStreamOperations {
     PublishAck publish(String subject, @Nullable Object payload);
 
     /**
+     * The same as {@link #publish(String, Object)} with a {@linkplain StreamMessageSpec#key key}, or none for null.
+     *
+     * @since 0.6.0
+     */
+    default PublishAck publish(String subject, @Nullable String key, @Nullable Object payload) {
+        return to(subject).key(key).payload(payload).publish();
+    }
+
+    /**
      * Publishes asynchronously. A stream stores the messages once and in the order of their calls, also through a reconnect or a change of
      * leader, for which they wait up to the delivery timeout. {@link StreamMessageSpec#onFailure} says what becomes of the later
      * messages of a key if one fails all the same. Blocks while 4,096 messages, more for a fast stream, or
      * 64 MiB await their acknowledgements, at most for the timeout.
      */
     CompletableFuture<PublishAck> publishAsync(String subject, @Nullable Object payload);
+
+    /**
+     * The same as {@link #publishAsync(String, Object)} with a {@linkplain StreamMessageSpec#key key}, or none for null. A message that fails
+     * {@linkplain StreamMessageSpec.OnFailure#CONTINUE does not affect} the later ones with its key.
+     *
+     * @since 0.6.0
+     */
+    default CompletableFuture<PublishAck> publishAsync(String subject, @Nullable String key, @Nullable Object payload) {
+        return to(subject)
+                .key(key)
+                .onFailure(StreamMessageSpec.OnFailure.CONTINUE)
+                .payload(payload)
+                .publishAsync();
+    }
 
     /** Starts building a message with headers or options; subject and variables are as for {@link NatsOperations#to}. */
     StreamMessageSpec to(String subject, Object... variables);

@@ -29,13 +29,13 @@ public interface MessageSpec {
     MessageSpec headers(@Nullable Headers headers);
 
     /**
-     * Sets the key, which may be any text. Listeners read it as {@link NatsHeaders#MESSAGE_KEY}, and can be ordered by it.
+     * Sets the key, which may be any text; null sets none. Listeners read it as {@link NatsHeaders#MESSAGE_KEY}, and can be ordered by it.
      *
      * @throws IllegalArgumentException if it takes more than 32 KiB when it is percent-encoded
      * @since 0.5.0
      */
-    default MessageSpec key(String key) {
-        return header(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
+    default MessageSpec key(@Nullable String key) {
+        return key == null ? this : header(MessageKeys.WIRE_HEADER, MessageKeys.encode(key));
     }
 
     /** Sets the reply subject. Only for {@link #publish}; requests use their own inbox. */

@@ -16,7 +16,8 @@ import reactor.core.publisher.Mono;
 public interface ReactiveJetStreamOperations {
     /**
      * Publishes a message; completes when a stream has stored it. A stream stores the messages that succeed in the order of the
-     * subscriptions.
+     * subscriptions. Unlike {@link JetStreamOperations#publish(String, String, Object)}, it takes no key: send that as a header of a Spring
+     * {@code Message}.
      *
      * @param messageId id by which the stream drops duplicates, null for none
      */

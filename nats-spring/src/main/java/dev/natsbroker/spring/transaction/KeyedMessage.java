@@ -19,13 +19,16 @@ record KeyedMessage(String key, Message message) {
                 key == null ? subject : key, DeferredMessages.of(subject, message.headers(), message.body()));
     }
 
-    /** Ordered by {@code key}, which replaces one in the headers. */
+    /** Ordered by {@code key}, which replaces one in the headers unless it is null. */
     static KeyedMessage withKey(
-            String key,
+            @Nullable String key,
             String subject,
             @Nullable Object value,
             @Nullable Headers headers,
             PayloadConverters converters) {
+        if (key == null) {
+            return of(subject, value, headers, converters);
+        }
         OutboundMessage message = OutboundMessage.to(subject, value, headers, converters);
         Headers keyed = new Headers(message.headers()).put(MessageKeys.WIRE_HEADER, MessageKeys.encodeOrHash(key));
         return new KeyedMessage(key, DeferredMessages.of(subject, keyed, message.body()));

@@ -42,12 +42,13 @@ public final class ReactiveTransactionalPublisher {
     }
 
     /** Publishes a value to a subject, after the earlier messages with this key, whatever their subjects. The key is sent with the message. */
-    public Mono<Void> publishInOrder(String key, String subject, @Nullable Object value) {
+    public Mono<Void> publishInOrder(@Nullable String key, String subject, @Nullable Object value) {
         return publishInOrder(key, subject, value, null);
     }
 
-    /** The same as {@link #publish(String, Object, Headers)} with a key, which replaces one in the headers. */
-    public Mono<Void> publishInOrder(String key, String subject, @Nullable Object value, @Nullable Headers headers) {
+    /** The same as {@link #publish(String, Object, Headers)} with a key, which replaces one in the headers unless it is null. */
+    public Mono<Void> publishInOrder(
+            @Nullable String key, String subject, @Nullable Object value, @Nullable Headers headers) {
         return add(() -> KeyedMessage.withKey(key, subject, value, headers, converters));
     }
 

@@ -99,12 +99,13 @@ public final class TransactionalPublisher {
      * Publishes a value to a subject, after the earlier messages with this key, whatever their subjects. The key is sent with the message, so
      * that listeners can keep that order; one that takes more than 32 KiB when it is percent-encoded is sent as its hash.
      */
-    public void publishInOrder(String key, String subject, @Nullable Object value) {
+    public void publishInOrder(@Nullable String key, String subject, @Nullable Object value) {
         publishInOrder(key, subject, value, null);
     }
 
-    /** The same as {@link #publish(String, Object, Headers)} with a key, which replaces one in the headers. */
-    public void publishInOrder(String key, String subject, @Nullable Object value, @Nullable Headers headers) {
+    /** The same as {@link #publish(String, Object, Headers)} with a key, which replaces one in the headers unless it is null. */
+    public void publishInOrder(
+            @Nullable String key, String subject, @Nullable Object value, @Nullable Headers headers) {
         add(KeyedMessage.withKey(key, subject, value, headers, converters));
     }
 
