@@ -18,7 +18,8 @@ import org.springframework.core.annotation.AliasFor;
  * <ol>
  *   <li>the method whose {@link #types} have the message's type, and whose {@link #subjects} match if it has any;
  *   <li>the method with only {@link #subjects} that match;
- *   <li>the method without attributes that takes the class of the payload, read as {@link JetStreamListener#payloadType};
+ *   <li>the method without attributes that takes the class of the payload, as the sender has named it or as {@link JetStreamListener#payloadType}
+ *       reads it;
  *   <li>the {@linkplain #isDefault default} method.
  * </ol>
  *

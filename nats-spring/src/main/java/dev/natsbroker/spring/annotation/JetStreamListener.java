@@ -41,7 +41,7 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target({ElementType.METHOD, ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface JetStreamListener {
-    /** Name of the stream. */
+    /** Name of the stream. Repeat the annotation to listen to several. */
     String stream() default "";
 
     /** Durable name of the consumer; instances that use the same name share its messages. Not for {@link DeliveryMode#ORDERED}. */
@@ -73,7 +73,7 @@ public @interface JetStreamListener {
 
     /**
      * On a class: the supertype as which a payload is read to choose among the methods that have no subjects and no types. Its converter decides
-     * the class, as Jackson does for an interface with {@code @JsonTypeInfo}.
+     * the class, as Jackson does for an interface with {@code @JsonTypeInfo}. If not set, the class that the sender has named decides.
      */
     Class<?> payloadType() default Void.class;
 

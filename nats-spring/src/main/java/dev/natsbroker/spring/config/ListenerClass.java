@@ -17,7 +17,7 @@ import org.springframework.util.Assert;
  * @param bean the bean, perhaps a proxy
  * @param handlers its methods, at least one
  * @param typeHeader the header with a message's type; null for the CloudEvents attribute
- * @param payloadType what a payload is read as, for the methods that are chosen by its class; null if there are none
+ * @param payloadType what a payload is read as, for the methods that are chosen by its class; null for the class that its sender names
  * @hidden
  */
 @API(status = API.Status.INTERNAL)

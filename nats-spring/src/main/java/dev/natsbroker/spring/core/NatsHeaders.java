@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.PayloadClasses;
 
 /**
  * Header names: those sent on the wire, and those that expose message metadata to listeners.
@@ -10,6 +11,13 @@ import dev.natsbroker.spring.support.MessageKeys;
 public final class NatsHeaders {
     /** Media type of the payload, on the wire. */
     public static final String CONTENT_TYPE = "Content-Type";
+
+    /**
+     * Name of the payload's class without its package, on the wire. It is sent with every object that has a content type, except for CloudEvents.
+     *
+     * @since 0.6.0
+     */
+    public static final String PAYLOAD_CLASS = PayloadClasses.HEADER;
 
     /** Description of an error reply, on the wire (ADR-32). */
     public static final String SERVICE_ERROR = "Nats-Service-Error";

@@ -51,8 +51,8 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
         Headers own = headers == null ? null : CopiedHeaders.toSend(headers);
         Headers given = value instanceof Message<?> message ? merge(message.getHeaders(), own) : own;
         String givenType = MediaTypes.in(given);
-        Payload payload =
-                converters.write(value instanceof Message<?> message ? message.getPayload() : value, givenType);
+        Object content = value instanceof Message<?> message ? message.getPayload() : value;
+        Payload payload = converters.write(content, givenType);
         if (payload.contentType() == null && payload.headers() == null && payload.id() == null) {
             return new OutboundMessage(payload.bytes(), given);
         }
@@ -61,6 +61,7 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
             given.forEach(all::put);
         }
         describe(payload, givenType, all);
+        PayloadClasses.describe(content, payload, all);
         if (subject != null && payload.id() != null) {
             putMessageId(all, payload.id(), subject);
         }

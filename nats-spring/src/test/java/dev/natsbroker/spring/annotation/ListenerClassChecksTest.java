@@ -15,6 +15,7 @@ import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.nats.client.Connection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,16 @@ class ListenerClassChecksTest {
     @JetStreamListener(stream = "S", consumer = "c")
     static class NoPayloadType {
         @JetStreamHandler
-        void a(String text) {}
+        void a(CharSequence text) {}
+    }
+
+    @JetStreamListener(stream = "S", consumer = "c")
+    static class SameName {
+        @JetStreamHandler
+        void a(List<String> texts) {}
+
+        @JetStreamHandler
+        void b(Set<String> texts) {}
     }
 
     @JetStreamListener(stream = "S", consumer = "c")
@@ -136,7 +146,9 @@ class ListenerClassChecksTest {
                 arguments(new Overlapping(), "A message can be for both"),
                 arguments(new SameType(), "type 'paid'"),
                 arguments(new SameClass(), "take java.lang.String"),
-                arguments(new NoPayloadType(), "set the listener's payloadType to a supertype of java.lang.String"),
+                arguments(
+                        new NoPayloadType(), "set the listener's payloadType to a supertype of java.lang.CharSequence"),
+                arguments(new SameName(), "take a class that senders name 'List'"),
                 arguments(new TwoDefaults(), "can be the default method"),
                 arguments(new NeverDelivered(), "takes 'invoices.new', but the consumer delivers only [orders.>]"),
                 arguments(new UnknownVariable(), "needs a placeholder {id}"),

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.PayloadClasses;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +41,11 @@ final class HandlerRoutes {
     }
 
     /** The class of a method's payload. */
-    record ByClass(HandlerMethod target, Class<?> payload) {}
+    record ByClass(HandlerMethod target, Class<?> payload) {
+        String name() {
+            return PayloadClasses.nameOf(payload);
+        }
+    }
 
     private HandlerRoutes() {}
 

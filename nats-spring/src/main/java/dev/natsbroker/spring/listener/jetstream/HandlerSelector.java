@@ -6,8 +6,10 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.listener.method.UnreadablePayloadException;
+import dev.natsbroker.spring.support.PayloadClasses;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
+import dev.natsbroker.spring.support.converter.MediaTypes;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.SchemaWait;
@@ -44,7 +46,7 @@ public final class HandlerSelector {
      *
      * @param filter the listener's subjects; empty for all of its stream
      * @param typeHeader the header with a message's type; null for the CloudEvents attribute
-     * @param payloadType what a payload is read as, for the methods that are chosen by its class; null if there are none
+     * @param payloadType what a payload is read as, for the methods that are chosen by its class; null for the class that its sender names
      * @throws IllegalArgumentException if a method could never be called, or two have an equal claim to a message
      */
     public HandlerSelector(
@@ -66,6 +68,9 @@ public final class HandlerSelector {
                 payloadType == null || !byClass.isEmpty(),
                 "It has a payloadType, but all of its methods are chosen by subjects or types, or are the default");
         byClass.forEach(this::requireReadable);
+        if (payloadType == null) {
+            byClass.forEach(this::requireOwnName);
+        }
         List<SubjectPattern> delivered = filter.isEmpty() ? List.of(HandlerRoutes.ANY_SUBJECT) : filter;
         methods.forEach(method -> requireUsable(method, delivered));
     }
@@ -84,11 +89,22 @@ public final class HandlerSelector {
 
     private void requireReadable(ByClass route) {
         Assert.isTrue(
-                payloadType != null && payloadType.isAssignableFrom(route.payload()),
+                payloadType == null
+                        ? PayloadClasses.canBeNamed(route.payload())
+                        : payloadType.isAssignableFrom(route.payload()),
                 () -> route.target()
                         + " has no subjects and no types, so it is chosen by the class of its payload. Give it those, make it the"
                         + " default, or set the listener's payloadType to a supertype of "
                         + route.payload().getName());
+    }
+
+    private void requireOwnName(ByClass route) {
+        for (ByClass other : byClass) {
+            Assert.isTrue(
+                    other.equals(route) || !other.name().equals(route.name()),
+                    () -> "Both " + route.target() + " and " + other.target() + " take a class that senders name '"
+                            + route.name() + "'; give one of them subjects or types");
+        }
     }
 
     private static void requireUsable(HandlerMethod method, List<SubjectPattern> delivered) {
@@ -138,19 +154,50 @@ public final class HandlerSelector {
                 return route.target();
             }
         }
+        return payloadType == null ? selectByNamedClass(message, type) : selectByReadClass(message, type);
+    }
+
+    private HandlerMethod selectByReadClass(Message message, @Nullable String type) {
         Object payload = payloadOf(message);
         for (ByClass route : byClass) {
             if (route.payload().isInstance(payload)) {
                 return route.target();
             }
         }
+        return defaultFor(
+                message, type, payload == null ? null : payload.getClass().getSimpleName());
+    }
+
+    /** An object of which nothing is known is not left to the default method, which may ignore it: it can be of a known class. */
+    private HandlerMethod selectByNamedClass(Message message, @Nullable String type) {
+        Headers headers = message.getHeaders();
+        if (byClass.isEmpty()
+                || Tombstones.isOne(message)
+                || (message.getData().length == 0 && MediaTypes.in(headers) == null)) {
+            return defaultFor(message, type, null);
+        }
+        String name = PayloadClasses.in(headers);
+        if (name == null && type == null && !CloudEventHeaders.declareEvent(headers)) {
+            throw new InvalidMessageException(
+                    "No method can be chosen for the message on '" + message.getSubject() + "': it has no header "
+                            + PayloadClasses.HEADER
+                            + ". Send it with the starter 0.6.0 or later, set that header, or choose the methods by subjects",
+                    null);
+        }
+        for (ByClass route : byClass) {
+            if (route.name().equals(name)) {
+                return route.target();
+            }
+        }
+        return defaultFor(message, type, name);
+    }
+
+    private HandlerMethod defaultFor(Message message, @Nullable String type, @Nullable String className) {
         if (defaultMethod == null) {
             throw new InvalidMessageException(
                     "No method takes the message on '" + message.getSubject() + "'"
                             + (type == null ? "" : " of type '" + type + "'")
-                            + (payload == null
-                                    ? ""
-                                    : " with a " + payload.getClass().getSimpleName())
+                            + (className == null ? "" : " with a " + className)
                             + "; add one, or one with @JetStreamHandler(isDefault = true)",
                     null);
         }
