@@ -22,6 +22,7 @@
     <module>session-store</module>
     <module>file-sharing</module>
     <module>devices</module>
+    <module>kotlin</module>
     <module>console</module>
     <module>tutorial</module>
   </modules>
