@@ -58,6 +58,11 @@ public final class ListenerContext implements AutoCloseable {
         return new ListenerContext(context);
     }
 
+    /** The factory that an application without one of its own gets. */
+    public static NatsListenerContainerFactory containerFactory(AnnotationConfigApplicationContext context) {
+        return DefaultListenerBeans.containerFactory(context.getBeanFactory());
+    }
+
     /** A bean. */
     public <T> T bean(Class<T> type) {
         return context.getBean(type);

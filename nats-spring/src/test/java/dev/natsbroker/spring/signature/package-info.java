@@ -1,0 +1,4 @@
+@NullMarked
+package dev.natsbroker.spring.signature;
+
+import org.jspecify.annotations.NullMarked;
