@@ -3,13 +3,12 @@ package dev.natsbroker.spring.modulith;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
 import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.converter.HeaderTexts;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.NatsMessage;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +61,7 @@ final class JetStreamTransport implements EventExternalizationTransport {
                 payload instanceof Message<?> own ? own.getHeaders() : configuration.getHeadersFor(payload);
         if (!(payload instanceof Message<?>)) {
             CopiedHeaders.forEachToSend(
-                    headers, (name, value) -> message.header(name, texts(value).toArray(String[]::new)));
+                    headers, (name, value) -> message.header(name, HeaderTexts.ofDeclared(name, value)));
         }
         if (key != null && !key.isEmpty() && !CopiedHeaders.haveOwnKey(headers)) {
             message.key(key);
@@ -107,10 +106,5 @@ final class JetStreamTransport implements EventExternalizationTransport {
         return text.contains(TEMPLATE.getExpressionPrefix())
                 ? parser.parseExpression(text, TEMPLATE).getValue(expressions, payload, String.class)
                 : text;
-    }
-
-    private static List<String> texts(Object value) {
-        Collection<?> values = value instanceof Collection<?> several ? several : List.of(String.valueOf(value));
-        return values.stream().map(String::valueOf).toList();
     }
 }

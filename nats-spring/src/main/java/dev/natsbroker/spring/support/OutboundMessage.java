@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.support;
 
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
+import dev.natsbroker.spring.support.converter.HeaderTexts;
 import dev.natsbroker.spring.support.converter.MediaTypes;
 import dev.natsbroker.spring.support.converter.Payload;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
@@ -18,8 +18,8 @@ import org.springframework.messaging.MessageHeaders;
 /**
  * Payload and headers of an outbound message.
  *
- * <p>A value becomes the payload. A Spring {@link Message} supplies both: its payload, and those of its headers that are strings, numbers,
- * booleans or collections of them. Headers that begin with {@code nats_}, and Spring's {@code id} and {@code timestamp}, are local metadata
+ * <p>A value becomes the payload. A Spring {@link Message} supplies both: its payload, and those of its headers that can be
+ * {@linkplain HeaderTexts written as text}. Headers that begin with {@code nats_}, and Spring's {@code id} and {@code timestamp}, are local metadata
  * and are not sent. Nor are the instructions for the server that were {@linkplain CopiedHeaders copied} from a received message.
  *
  * @param body the payload; not copied
@@ -128,11 +128,7 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     }
 
     private static void put(Headers to, String name, Object value) {
-        Collection<?> values = value instanceof Collection<?> several ? several : List.of(value);
-        List<String> texts = values.stream()
-                .filter(OutboundMessage::isText)
-                .map(Object::toString)
-                .toList();
+        List<String> texts = HeaderTexts.of(name, value);
         if (!texts.isEmpty()) {
             putHeader(to, name, texts);
         }
@@ -169,9 +165,5 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
         if (limit > 0 && size > limit) {
             throw new PayloadTooLargeException("Message to '" + subject + "' with its headers", size, limit);
         }
-    }
-
-    private static boolean isText(@Nullable Object value) {
-        return value instanceof CharSequence || value instanceof Number || value instanceof Boolean;
     }
 }

@@ -60,9 +60,10 @@ record GuardedMessageConverter(MessageConverter converter) {
         String contentType = Objects.toString(message.getHeaders().get(MessageHeaders.CONTENT_TYPE), null);
         Headers headers = new Headers();
         message.getHeaders().forEach((name, value) -> {
-            if (!LOCAL_HEADERS.contains(name)
-                    && (value instanceof CharSequence || value instanceof Number || value instanceof Boolean)) {
-                headers.put(name, value.toString());
+            List<String> texts =
+                    value == null || LOCAL_HEADERS.contains(name) ? List.of() : HeaderTexts.of(name, value);
+            if (!texts.isEmpty()) {
+                headers.put(name, texts);
             }
         });
         byte[] bytes = bytesOf(message.getPayload(), contentType);

@@ -7,6 +7,7 @@ import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
+import dev.natsbroker.spring.support.converter.HeaderTexts;
 import io.nats.client.impl.Headers;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.stream.binder.BinderHeaders;
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.messaging.MessageHeaders;
@@ -30,8 +29,6 @@ import org.springframework.messaging.MessageHeaders;
 public final class HeaderMapper {
     /** Header that lists the types of headers that were not plain strings. Each value is a type, a space and a header name. */
     public static final String TYPES = "Spring-Header-Types";
-
-    private static final Logger log = LoggerFactory.getLogger(HeaderMapper.class);
 
     private static final Set<String> LOCAL = Set.of(
             MessageHeaders.ID,
@@ -54,7 +51,7 @@ public final class HeaderMapper {
         return LOCAL.contains(name) || LOCAL_PREFIXES.stream().anyMatch(name::startsWith);
     }
 
-    /** Returns the headers to send. Values other than strings, numbers, booleans, UUIDs and bytes are omitted. */
+    /** Returns the headers to send. Values that cannot be written as text are omitted, with a warning. */
     public Headers toNats(MessageHeaders headers) {
         Headers mapped = new Headers();
         List<String> types = new ArrayList<>();
@@ -75,7 +72,9 @@ public final class HeaderMapper {
         HeaderValues values =
                 CloudEventHeaders.isAttribute(name) ? EventAttributes.write(value) : HeaderValues.of(value);
         if (values == null) {
-            log.debug("Header '{}' is not sent: {} cannot be converted to a string", name, value);
+            if (!HeaderTexts.valuesOf(value).isEmpty()) {
+                HeaderTexts.warnOfOmitted(name, value);
+            }
             return;
         }
         OutboundMessage.putHeader(target, name, values.texts());

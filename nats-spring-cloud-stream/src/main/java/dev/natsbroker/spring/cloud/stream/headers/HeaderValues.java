@@ -1,11 +1,10 @@
 package dev.natsbroker.spring.cloud.stream.headers;
 
-import java.util.Collection;
+import dev.natsbroker.spring.support.converter.HeaderTexts;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.MimeType;
 
 /**
  * A header in its NATS representation.
@@ -16,8 +15,9 @@ import org.springframework.util.MimeType;
 record HeaderValues(List<String> texts, @Nullable HeaderType type) {
     /** Converts a value or a collection of values; null if NATS cannot represent it. */
     static @Nullable HeaderValues of(Object value) {
-        List<Object> values = (value instanceof Collection<?> several ? several : List.of(value))
-                .stream().map(HeaderValues::normalized).toList();
+        List<Object> values = HeaderTexts.valuesOf(value).stream()
+                .map(HeaderValues::normalized)
+                .toList();
         Set<@Nullable HeaderType> types = new HashSet<>();
         for (Object each : values) {
             HeaderType type = HeaderType.of(each);
@@ -33,9 +33,11 @@ record HeaderValues(List<String> texts, @Nullable HeaderType type) {
     }
 
     private static Object normalized(@Nullable Object value) {
-        return value == null || value instanceof CharSequence || value instanceof MimeType
-                ? String.valueOf(value)
-                : value;
+        if (value == null || value instanceof CharSequence) {
+            return String.valueOf(value);
+        }
+        String text = HeaderType.of(value) == null ? HeaderTexts.textOf(value) : null;
+        return text == null ? value : text;
     }
 
     private static HeaderValues alike(List<Object> values, @Nullable HeaderType type) {

@@ -8,11 +8,13 @@ import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
 import java.math.BigDecimal;
 import java.net.URI;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +108,14 @@ class HeaderMapperTest {
         assertThat(headers.get("count")).containsExactly("42");
         assertThat(headers.get("Content-Type")).containsExactly("application/json");
         assertThat(headers.get(HeaderMapper.TYPES)).containsExactly("integer count");
+    }
+
+    @Test
+    void shouldSendEnumsAndTimesAsText() {
+        Headers headers = sent(Map.of("unit", TimeUnit.DAYS, "due", Instant.EPOCH));
+
+        assertThat(headers.get("unit")).containsExactly("DAYS");
+        assertThat(headers.get("due")).containsExactly("1970-01-01T00:00:00Z");
     }
 
     @Test
