@@ -181,6 +181,18 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the tests of what listeners return. -->
+    <dependency>
+      <groupId>io.reactivex.rxjava3</groupId>
+      <artifactId>rxjava</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.smallrye.reactive</groupId>
+      <artifactId>mutiny</artifactId>
+      <version>2.9.4</version>
+      <scope>test</scope>
+    </dependency>
     <!-- For the tests of the outbox. -->
     <dependency>
       <groupId>com.zaxxer</groupId>
@@ -245,6 +257,7 @@
               <sourceFileExclude>dev/natsbroker/spring/outbox/table/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/partition/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/permission/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/result/*.java</sourceFileExclude>
             </sourceFileExcludes>
           </configuration>
         </plugin>

@@ -94,6 +94,7 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
     @Override
     ListenerHandler methodHandler(NatsListenerContainerFactory defaults) {
         ListenerMethod called = listenerMethod(defaults, BucketEntry.class);
+        called.result().warnIfIneffective(false);
         Type type = entryType(method());
         return message ->
                 called.invoke(message, decode(((BucketMessage) message).getEntry(), type, defaults.getConverters()));

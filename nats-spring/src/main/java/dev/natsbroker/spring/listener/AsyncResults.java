@@ -1,33 +1,30 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.result.Results;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
-import org.springframework.util.ClassUtils;
-import reactor.core.publisher.Mono;
 
 /**
- * Adapts asynchronous results to completion stages, including Reactor types if Reactor is on the class path.
+ * Adapts asynchronous results to completion stages.
  *
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
 public final class AsyncResults {
-    private static final boolean REACTOR =
-            ClassUtils.isPresent("reactor.core.publisher.Mono", AsyncResults.class.getClassLoader());
-
     private AsyncResults() {}
 
-    /** Subscribes to a {@code Mono} and returns it as a completion stage; returns any other {@code result} as is. */
+    /** Returns the {@linkplain Results#resolve value} of a result, or a completion stage if it is pending or has failed. */
     public static @Nullable Object adapt(@Nullable Object result) {
-        if (result == null || !REACTOR || result instanceof CompletionStage) {
-            return result;
+        try {
+            return Results.resolve(result);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
         }
-        return Reactor.adapt(result);
     }
 
     /** Returns the cause of a completion stage's failure, without the wrapper exceptions added during propagation. */
@@ -45,16 +42,6 @@ public final class AsyncResults {
     public static void cancel(CompletionStage<?> stage) {
         if (stage instanceof Future<?> future) {
             future.cancel(true);
-        }
-    }
-
-    /** Separate class, so that the outer class loads without Reactor. */
-    private static final class Reactor {
-        static Object adapt(Object result) {
-            return result instanceof Publisher<?> publisher
-                    // Captures this thread's context, such as the message's observation, for WebClient and others.
-                    ? Mono.from(publisher).contextCapture().toFuture()
-                    : result;
         }
     }
 }

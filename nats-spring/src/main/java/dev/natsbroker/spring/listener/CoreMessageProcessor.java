@@ -111,7 +111,12 @@ final class CoreMessageProcessor {
     private void reply(Work work, @Nullable Object value) {
         if (value != null) {
             try (Scope scope = replies.hasSendTo() ? work.processing.enter() : Scope.NONE) {
-                replies.send(work.connection, work.message.getNativeMessage(), work.pattern, value);
+                replies.send(
+                        work.connection,
+                        work.message.getNativeMessage(),
+                        work.pattern,
+                        value,
+                        invoker.returnsSeveralMessages());
             }
         } else if (invoker.repliesToNull()) {
             replies.sendNoValue(work.connection, work.message.getNativeMessage());
@@ -121,17 +126,38 @@ final class CoreMessageProcessor {
     @SuppressWarnings("try") // the scope variable is only used by try-with-resources
     private void fail(Work work, Throwable failure) {
         try (Scope scope = work.processing.enter()) {
-            Object reply = recover(work, failure);
+            Object reply = AsyncResults.adapt(recover(work, failure));
+            if (reply instanceof CompletionStage<?> stage) {
+                stage.whenComplete((value, ofHandler) -> {
+                    if (ofHandler != null) {
+                        log.error(
+                                "The error handler of listener '{}' has failed for {}",
+                                container.getId(),
+                                failure,
+                                ofHandler);
+                    }
+                    answerFailure(work, failure, value);
+                });
+            } else {
+                answerFailure(work, failure, reply);
+            }
+        } catch (Exception e) {
+            log.error("Listener '{}' could not handle its failure: {}", container.getId(), failure, e);
+        } finally {
+            counters.countFailed();
+            work.processing.stop(failure);
+        }
+    }
+
+    private void answerFailure(Work work, Throwable failure, @Nullable Object reply) {
+        try {
             if (reply != null) {
-                replies.send(work.connection, work.message.getNativeMessage(), work.pattern, reply);
+                replies.send(work.connection, work.message.getNativeMessage(), work.pattern, reply, false);
             } else if (invoker.repliesToCallers()) {
                 replies.sendError(work.connection, work.message.getNativeMessage(), failure);
             }
         } catch (Exception e) {
             log.error("Listener '{}' could not send the error reply: {}", container.getId(), failure, e);
-        } finally {
-            counters.countFailed();
-            work.processing.stop(failure);
         }
     }
 

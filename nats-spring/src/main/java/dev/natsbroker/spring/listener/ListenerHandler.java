@@ -37,22 +37,6 @@ public interface ListenerHandler {
      */
     @API(status = API.Status.INTERNAL)
     static ListenerHandler of(ListenerMethod method) {
-        boolean hasResult = method.hasResult();
-        return new ListenerHandler() {
-            @Override
-            public @Nullable Object handle(ListenerMessage message) throws Exception {
-                return method.invoke(message);
-            }
-
-            @Override
-            public boolean repliesToCallers() {
-                return hasResult;
-            }
-
-            @Override
-            public boolean repliesToNull() {
-                return hasResult;
-            }
-        };
+        return MethodHandler.of(method);
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
+import dev.natsbroker.spring.result.Results;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import java.time.Duration;
 import java.util.Set;
@@ -80,7 +81,8 @@ public final class ListenerInvoker {
         Object result = null;
         Throwable failure = null;
         try {
-            result = handler.handle(message);
+            // A plain future has no callbacks, so it is awaited here, where the timeout interrupts the thread.
+            result = Results.resolveUnlessPublisher(handler.handle(message));
         } catch (Throwable e) {
             failure = e;
         }
@@ -144,6 +146,10 @@ public final class ListenerInvoker {
     /** Whether requesters can expect a reply from this listener. */
     public boolean repliesToCallers() {
         return handler.repliesToCallers();
+    }
+
+    boolean returnsSeveralMessages() {
+        return handler instanceof MethodHandler method && method.returnsSeveralMessages();
     }
 
     boolean repliesToNull() {

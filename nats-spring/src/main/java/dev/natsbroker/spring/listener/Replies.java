@@ -4,6 +4,7 @@ import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.partition.PartitionedMessage;
+import dev.natsbroker.spring.result.ResultMessages;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
@@ -38,8 +39,12 @@ final class Replies {
         return !sendTo.isEmpty();
     }
 
-    /** Sends a value for {@code message}, which {@code pattern} had matched. */
-    void send(Connection connection, Message message, SubjectPattern pattern, Object value) {
+    /**
+     * Sends a value for {@code message}, which {@code pattern} had matched.
+     *
+     * @param isSeveral whether the value is declared as a collection of messages
+     */
+    void send(Connection connection, Message message, SubjectPattern pattern, Object value, boolean isSeveral) {
         String requester = requesterOf(message);
         if (requester == null && sendTo.isEmpty()) {
             log.debug(
@@ -47,7 +52,23 @@ final class Replies {
                     message.getSubject());
             return;
         }
-        OutboundMessage reply = OutboundMessage.of(value, null, converters);
+        if (!ResultMessages.areSeveral(value, isSeveral)) {
+            sendOne(connection, message, pattern, requester, ResultMessages.one(value, converters));
+            return;
+        }
+        List<OutboundMessage> replies = ResultMessages.several(value, converters);
+        replies.forEach(reply -> sendOne(connection, message, pattern, requester, reply));
+        if (replies.isEmpty()) {
+            sendNoValue(connection, message);
+        }
+    }
+
+    private void sendOne(
+            Connection connection,
+            Message message,
+            SubjectPattern pattern,
+            @Nullable String requester,
+            OutboundMessage reply) {
         PublishInstructions.removeCopied(reply.headers(), message.getHeaders());
         if (requester != null) {
             publish(connection, requester, reply.headers(), reply.body());

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.result.ResultType;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -12,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -94,6 +96,9 @@ public final class ListenerAdvice {
         if (declared != null && declared.begins()) {
             checkWorkIsInTransaction(listener.id, method, declared);
         }
+        if (listener.inbox != null || (declared != null && declared.begins())) {
+            warnOfDeferredWork(listener.id, method);
+        }
         boolean isDetached = method.getReturnType() == void.class && proxy.has(ListenerProxy::isAsync);
         if (listener.acknowledges) {
             if (method.getReturnType() == void.class && !isDetached && proxy.isAnnotatedAsync()) {
@@ -149,6 +154,19 @@ public final class ListenerAdvice {
             throw new IllegalArgumentException(problem);
         }
         log.warn(problem);
+    }
+
+    /** Only Reactor's types and suspend functions carry a transaction along. */
+    private static void warnOfDeferredWork(String listenerId, Method method) {
+        if (!KotlinDetector.isSuspendingFunction(method)
+                && !returnsPublisher(method)
+                && new ResultType(method, ResolvableType.forMethodReturnType(method)).isDeferred()) {
+            log.warn(
+                    "Listener '{}' has a transaction, but the work of the {} that it returns may run outside of it. Do the work in"
+                            + " the method, or use a Mono or a suspend function with a reactive manager",
+                    listenerId,
+                    method.getReturnType().getSimpleName());
+        }
     }
 
     private static boolean returnsPublisher(Method method) {

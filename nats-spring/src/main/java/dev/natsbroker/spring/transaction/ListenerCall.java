@@ -1,12 +1,17 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.result.Results;
 import java.lang.reflect.Array;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
 /**
  * One call of a listener method by its container, and the outcome of its transaction. Advice such as {@code @Retryable} may make several
@@ -108,7 +113,8 @@ final class ListenerCall {
         DeclaredTransaction declared = advice.transaction();
         if (entry != null) {
             if (declared == null || !declared.isJoinedBy(entry.inbox())) {
-                return inNewTransaction(invocation::proceed);
+                inNewTransaction(invocation::proceed);
+                return recordedResultFor(invocation);
             }
             state = State.BEGINNING;
             entry.begin();
@@ -135,12 +141,22 @@ final class ListenerCall {
             state = State.UNOBSERVED;
             return ReactiveOutcomes.onCompletion(invocation.proceed(), this::completed);
         }
-        return entry == null ? rollBackIfInterrupted(invocation) : inCurrentTransaction(entry, declared, invocation);
+        return entry == null
+                ? rollBackIfIncomplete(declared, invocation)
+                : inCurrentTransaction(entry, declared, invocation);
     }
 
-    private @Nullable Object rollBackIfInterrupted(MethodInvocation invocation) throws Throwable {
+    /** Spring would commit after an interrupt, or a failed {@code kotlin.Result}, and the retry would repeat the effect. */
+    private @Nullable Object rollBackIfIncomplete(DeclaredTransaction declared, MethodInvocation invocation)
+            throws Throwable {
         try {
-            return invocation.proceed();
+            Object result = invocation.proceed();
+            Throwable returned = Results.failureIn(result);
+            if (returned != null && !declared.commitsAfter(returned)) {
+                failure = returned;
+                DeclaredTransaction.setRollbackOnly();
+            }
+            return result;
         } finally {
             Exception interrupted = interruption.get();
             if (interrupted != null) {
@@ -166,7 +182,7 @@ final class ListenerCall {
                             throw e;
                         }
                     }));
-            return recordedResult;
+            return recordedResultFor(invocation);
         } catch (Throwable e) {
             // Rollback rules are for the method's exceptions only, not for those of the inbox.
             if (failure == null
@@ -200,6 +216,21 @@ final class ListenerCall {
             throw asException(e);
         }
         recordedResult = used.complete(transaction, recordedResult);
+    }
+
+    /** The inbox has unwrapped the result and may have used it up, but a proxy must return the method's type. */
+    private @Nullable Object recordedResultFor(MethodInvocation invocation) {
+        Class<?> type = invocation.getMethod().getReturnType();
+        if (type == Optional.class) {
+            return Optional.ofNullable(recordedResult);
+        }
+        if (type == Stream.class && recordedResult instanceof List<?> elements) {
+            return elements.stream();
+        }
+        if (!ClassUtils.isAssignableValue(type, recordedResult)) {
+            recordedResult = null;
+        }
+        return recordedResult;
     }
 
     private static Exception asException(Throwable failure) {

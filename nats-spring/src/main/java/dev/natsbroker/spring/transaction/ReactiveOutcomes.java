@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.result.Results;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.NoTransactionException;
@@ -7,6 +8,7 @@ import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.SynchronousSink;
 
 /** Observes the result of a method if that is a {@code Mono}, as advice also sees it for a suspend function. Loads without Reactor. */
 final class ReactiveOutcomes {
@@ -38,7 +40,18 @@ final class ReactiveOutcomes {
                     .filter(TransactionSynchronizationManager::isSynchronizationActive)
                     .doOnNext(transaction -> transaction.registerSynchronization(new Reactor(callback)))
                     .onErrorComplete(NoTransactionException.class)
-                    .then(mono);
+                    .then(mono)
+                    .handle(Reactor::emitOrFail);
+        }
+
+        /** Spring would commit after a failed {@code kotlin.Result}. */
+        private static void emitOrFail(Object value, SynchronousSink<Object> sink) {
+            Throwable failure = Results.failureIn(value);
+            if (failure == null) {
+                sink.next(value);
+            } else {
+                sink.error(failure);
+            }
         }
 
         @Override

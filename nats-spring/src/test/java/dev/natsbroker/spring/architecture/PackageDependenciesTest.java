@@ -80,7 +80,7 @@ class PackageDependenciesTest {
         onlyIn(
                 "reactor..",
                 "reactive",
-                "listener.AsyncResults$Reactor",
+                "result.Publishers$Reactor",
                 "exchange.ExchangeMethod$Reactor",
                 "transaction.ReactiveOutcomes$Reactor",
                 "transaction.ReactiveOutbox",
@@ -95,7 +95,8 @@ class PackageDependenciesTest {
         onlyIn(
                 "org.reactivestreams..",
                 "reactive",
-                "listener.AsyncResults$Reactor",
+                "result.Publishers$Reactor",
+                "result.Publishers$ReactiveStreams",
                 "outbox.R2dbcOutbox",
                 "outbox.R2dbcTransactions",
                 "outbox.DatabaseProbe");

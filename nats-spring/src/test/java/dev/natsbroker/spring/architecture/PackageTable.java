@@ -25,6 +25,7 @@ final class PackageTable {
         row("client.pull");
         row("observation");
         row("change");
+        row("result", "support", "support.converter");
         row("event", "support");
         row("core.connection", "event", "support");
         row("core", "core.connection", "event", "observation", "support", "support.converter");
@@ -34,13 +35,13 @@ final class PackageTable {
         row("cache", "bucket", "kv", "support.converter");
         row("lock", "bucket", "core", "kv");
         row("session", "bucket", "kv");
-        row("transaction", "core", "support", "support.converter");
+        row("transaction", "result", "core", "support", "support.converter");
         row("outbox.table", "transaction", "core", "support");
         row("outbox", "outbox.table", "transaction", "core", "observation", "support");
         row("reactive", "core", "kv", "object", "support", "support.converter");
         row("topology", "core", "support");
-        row("listener.method", "core", "support", "support.converter");
-        row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
+        row("listener.method", "result", "core", "support", "support.converter");
+        row("listener", "result", "event", "listener.method", "core", "observation", "support", "support.converter");
         row("listener.jetstream.consumer", "topology", "core", "support");
         row("listener.jetstream.source", "listener", "core");
         row("listener.jetstream.lag", "listener.jetstream.source", "core");
@@ -70,6 +71,7 @@ final class PackageTable {
                 "core");
         row(
                 "listener.jetstream",
+                "result",
                 "listener.jetstream.partition",
                 "listener.jetstream.deadletter",
                 "listener.jetstream.consumer",
@@ -84,9 +86,18 @@ final class PackageTable {
                 "core",
                 "support",
                 "support.converter");
-        row("listener.kv", "listener.jetstream", "listener", "listener.method", "kv", "core", "support.converter");
+        row(
+                "listener.kv",
+                "result",
+                "listener.jetstream",
+                "listener",
+                "listener.method",
+                "kv",
+                "core",
+                "support.converter");
         row(
                 "config",
+                "result",
                 "listener.kv",
                 "listener.jetstream",
                 "listener",

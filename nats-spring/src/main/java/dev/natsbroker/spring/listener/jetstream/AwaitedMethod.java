@@ -1,7 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.listener.AsyncResults;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerInvoker;
@@ -10,6 +9,7 @@ import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
+import dev.natsbroker.spring.result.Results;
 import dev.natsbroker.spring.transaction.InboxEntry;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
 import dev.natsbroker.spring.transaction.RolledBackException;
@@ -17,7 +17,6 @@ import dev.natsbroker.spring.transaction.TransactionWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,18 +42,24 @@ final class AwaitedMethod {
     /** Looks at the thread's flag before the invoker clears it. A future of an interrupted method is not worth waiting for. */
     private static @Nullable Object invokeUninterrupted(ListenerHandler invocation, ListenerMessage message)
             throws Exception {
-        Object result;
         try {
-            result = invocation.handle(message);
+            Object result = unlessInterrupted(invocation.handle(message));
+            if (Results.isWork(result)) {
+                TransactionWatch.noteAsynchronous();
+            }
+            return unlessInterrupted(Results.resolveUnlessPublisher(result));
         } catch (BatchFailureException e) {
             Interrupts.check(null);
             throw e;
         }
+    }
+
+    private static @Nullable Object unlessInterrupted(@Nullable Object result) throws Exception {
         if (result instanceof Future<?> future && Interrupts.hasHit(null)) {
             future.cancel(true);
         }
         Interrupts.check(null);
-        return awaitIfPlain(result);
+        return result;
     }
 
     void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
@@ -102,7 +107,7 @@ final class AwaitedMethod {
         limits.begin();
         if (entry != null) {
             entry.setFinisher(returned -> {
-                Object result = awaitIfStage(AsyncResults.adapt(awaitIfPlain(returned)));
+                Object result = awaitIfStage(Results.resolve(returned));
                 Exception interruption = limits.interruption();
                 if (interruption != null) {
                     throw interruption;
@@ -145,37 +150,7 @@ final class AwaitedMethod {
         if (!(result instanceof CompletionStage<?> stage)) {
             return result;
         }
-        try {
-            return await(stage.toCompletableFuture());
-        } catch (InterruptedException e) {
-            AsyncResults.cancel(stage);
-            throw e;
-        }
-    }
-
-    /** A plain future has no callbacks, so it is awaited where the timeout interrupts the thread. */
-    private static @Nullable Object awaitIfPlain(@Nullable Object result) throws Exception {
-        if (!(result instanceof Future<?> future) || result instanceof CompletionStage) {
-            return result;
-        }
-        try {
-            return await(future);
-        } catch (InterruptedException e) {
-            future.cancel(true);
-            throw e;
-        }
-    }
-
-    private static @Nullable Object await(Future<?> future) throws Exception {
         TransactionWatch.noteAsynchronous();
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            Throwable cause = AsyncResults.unwrap(e);
-            if (cause instanceof Error error) {
-                throw error;
-            }
-            throw cause instanceof Exception exception ? exception : e;
-        }
+        return Results.await(stage.toCompletableFuture());
     }
 }

@@ -48,6 +48,7 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
      */
     public JetStreamBatchMethodHandler(
             String listenerId, ListenerMethod method, @Nullable Duration timeout, ElementReader reader) {
+        method.result().warnIfIneffective(false);
         this.reader = reader;
         this.method = new AwaitedMethod(listenerId, method, timeout, message -> {
             Batch batch = (Batch) message;

@@ -6,6 +6,8 @@ import dev.natsbroker.spring.listener.jetstream.outbound.ResultPublisher;
 import dev.natsbroker.spring.listener.jetstream.outbound.UnsentResultException;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.result.ResultMessages;
+import dev.natsbroker.spring.result.ResultType;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
@@ -35,6 +37,9 @@ import org.slf4j.LoggerFactory;
 @API(status = API.Status.INTERNAL)
 public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private static final Logger log = LoggerFactory.getLogger(JetStreamMethodHandler.class);
+
+    /** The results of a collection's first message are numbered from 1000, and so on. So a further subject in a later release changes no id. */
+    private static final int NUMBERS_PER_MESSAGE = 1000;
 
     private final Function<Message, Call> calls;
     private final List<Call> allCalls;
@@ -163,16 +168,26 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             log.debug("The value returned for a message on '{}' is discarded: no @SendTo", message.getSubject());
             return List.of();
         }
-        return resultsForTargets(call, message, OutboundMessage.of(value, null, converters));
+        if (!ResultMessages.areSeveral(value, call.returnsSeveralMessages)) {
+            return resultsForTargets(call, message, ResultMessages.one(value, converters), 0);
+        }
+        List<Result> all = new ArrayList<>();
+        int firstNumber = 0;
+        for (OutboundMessage each : ResultMessages.several(value, converters)) {
+            firstNumber = Math.addExact(firstNumber, NUMBERS_PER_MESSAGE);
+            all.addAll(resultsForTargets(call, message, each, firstNumber));
+        }
+        return all;
     }
 
-    private static List<Result> resultsForTargets(Call call, Message source, OutboundMessage value) {
+    private static List<Result> resultsForTargets(Call call, Message source, OutboundMessage value, int firstNumber) {
         PublishInstructions.removeCopied(value.headers(), source.getHeaders());
         List<Result> all = new ArrayList<>();
         for (SubjectPattern target : call.sendTo) {
             Headers headers = new Headers(value.headers());
             MessageKeys.inherit(source.getHeaders(), headers);
-            all.add(new Result(all.size(), target.pattern(), call.subjectOf(target, source), headers, value.body()));
+            all.add(new Result(
+                    firstNumber + all.size(), target.pattern(), call.subjectOf(target, source), headers, value.body()));
         }
         return all;
     }
@@ -182,6 +197,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         private final List<SubjectPattern> patterns;
         private final List<SubjectPattern> sendTo;
         private final AwaitedMethod method;
+        private final boolean returnsSeveralMessages;
 
         Call(
                 ListenerMethod method,
@@ -192,6 +208,9 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             this.patterns =
                     patterns.stream().filter(SubjectPattern::hasVariables).toList();
             this.sendTo = sendTo;
+            ResultType result = method.result();
+            result.warnIfIneffective(!sendTo.isEmpty());
+            this.returnsSeveralMessages = result.isSeveralMessages();
             this.method = new AwaitedMethod(
                     settings.id(),
                     method,

@@ -17,6 +17,7 @@ import dev.natsbroker.spring.listener.ListenerState;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.result.Results;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import io.nats.client.Connection;
@@ -230,7 +231,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
 
     private void invoke(BucketMessage message) throws Exception {
         if (invoker.invoke(message) instanceof CompletionStage<?> stage) {
-            stage.toCompletableFuture().get();
+            Results.await(stage.toCompletableFuture());
         }
     }
 

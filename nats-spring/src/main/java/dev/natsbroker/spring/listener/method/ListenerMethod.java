@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.method;
 
+import dev.natsbroker.spring.result.ResultType;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.SchemaOutage;
 import dev.natsbroker.spring.support.converter.SchemaWait;
@@ -94,10 +95,14 @@ public final class ListenerMethod extends InvocableHandlerMethod {
 
     /** What it reads from a message, and returns. */
     public MessageSignature signature() {
-        ResolvableType result =
-                suspending || !isAsynchronous() ? resultType() : resultType().getGeneric(0);
+        ResolvableType result = result().payload();
         return MessageSignatures.of(
                 this, Arrays.copyOf(resolvers, resolvers.length - (suspending ? 1 : 0)), hasResult() ? result : null);
+    }
+
+    /** What it is declared to return. */
+    public ResultType result() {
+        return new ResultType(getMethod(), resultType());
     }
 
     private ResolvableType resultType() {
@@ -138,7 +143,8 @@ public final class ListenerMethod extends InvocableHandlerMethod {
         ReactiveAdapter adapter = reactiveAdapterOf(type);
         if (adapter != null && adapter.isMultiValue()) {
             throw new IllegalStateException(getShortLogMessage() + " returns " + type.getSimpleName()
-                    + ", but a message has one reply; return a Mono of a list instead");
+                    + ", but a message has one reply; return a Mono of a list instead, or in Kotlin the list."
+                    + " Of a List<Message<T>>, each is sent by itself");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.method;
 
+import dev.natsbroker.spring.result.ResultType;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -10,6 +11,7 @@ import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.annotation.ReflectiveProcessor;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -48,13 +50,23 @@ public final class ListenerReflectiveProcessor implements ReflectiveProcessor {
                     register(hints, MethodParameter.forParameter(parameter));
                 }
             }
-            if (SuspendFunctions.isOne(method)) {
-                Class<?> result = SuspendFunctions.resultType(method).resolve(Object.class);
-                bindings.registerReflectionHints(hints, result);
-            } else {
-                register(hints, MethodParameter.forExecutable(method, -1));
-            }
+            registerResult(hints, method);
         }
+    }
+
+    private void registerResult(ReflectionHints hints, Method method) {
+        boolean suspends = SuspendFunctions.isOne(method);
+        ResolvableType declared =
+                suspends ? SuspendFunctions.resultType(method) : ResolvableType.forMethodReturnType(method);
+        if (!suspends) {
+            register(hints, MethodParameter.forExecutable(method, -1));
+        }
+        if (suspends || KotlinDetector.isKotlinType(method.getDeclaringClass())) {
+            ResolvableType payload = new ResultType(method, declared).payload();
+            bindings.registerReflectionHints(hints, payload.toClass());
+            bindings.registerReflectionHints(hints, payload.resolveGenerics(Object.class));
+        }
+        ResultType.registerHints(hints);
     }
 
     private static boolean isPayload(Parameter parameter) {

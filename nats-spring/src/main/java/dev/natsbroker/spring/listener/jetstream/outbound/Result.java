@@ -5,7 +5,7 @@ import io.nats.client.impl.Headers;
 /**
  * What a method has returned, for one of its {@code @SendTo} subjects.
  *
- * @param target the index of that subject
+ * @param target the index of that subject, plus an offset for each message of a collection; part of the message id
  * @param template the subject before its placeholders were filled
  * @param headers not shared with other results
  */

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.natsbroker.spring.result;
+
+import org.jspecify.annotations.NullMarked;
