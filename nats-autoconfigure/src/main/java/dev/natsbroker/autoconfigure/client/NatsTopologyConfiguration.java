@@ -8,6 +8,7 @@ import dev.natsbroker.spring.topology.TopologyProvisioner;
 import io.nats.client.api.FeatureConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -17,7 +18,15 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class NatsTopologyConfiguration {
 
+    static final String TOPOLOGY = "natsTopology";
+    static final String PROVISIONER = "natsTopologyProvisioner";
+
     @Bean
+    static EarlyProvisioning natsEarlyProvisioning(ConfigurableListableBeanFactory beans) {
+        return new EarlyProvisioning(beans);
+    }
+
+    @Bean(TOPOLOGY)
     @ConditionalOnMissingBean
     Topology natsTopology(
             NatsProperties properties,
@@ -34,7 +43,7 @@ class NatsTopologyConfiguration {
         return new ApplicationPermissions(context, properties);
     }
 
-    @Bean
+    @Bean(PROVISIONER)
     @ConditionalOnMissingBean
     TopologyProvisioner natsTopologyProvisioner(
             NatsConnectionFactory connectionFactory, Topology topology, NatsProperties properties) {

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class DefaultNatsConnectionFactory
     private volatile NatsScheduler scheduler = NatsScheduler.system();
     private volatile NatsClock clock = NatsClock.system();
     private volatile @Nullable Producer producer;
+    private volatile @Nullable Consumer<Connection> beforeUse;
     private volatile boolean running;
     private volatile boolean draining;
 
@@ -200,7 +202,26 @@ public final class DefaultNatsConnectionFactory
         return awaitConnection();
     }
 
+    /**
+     * Sets work that each caller does before it gets the connection; null for none.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void setBeforeUse(@Nullable Consumer<Connection> work) {
+        this.beforeUse = work;
+    }
+
     private Connection awaitConnection() {
+        Connection connection = awaitPrepared();
+        Consumer<Connection> work = beforeUse;
+        if (work != null) {
+            work.accept(connection);
+        }
+        return connection;
+    }
+
+    private Connection awaitPrepared() {
         Connection present = current.present();
         Connection connection =
                 present != null && present.getStatus() != Status.CLOSED ? present : await(current.connecting());
@@ -276,7 +297,7 @@ public final class DefaultNatsConnectionFactory
         } else if (settings.startup() == StartupMode.FAIL_FAST) {
             connectOnce();
         } else {
-            ExitWatch.during(this::getConnection, current::stop);
+            ExitWatch.during(this::awaitPrepared, current::stop);
         }
     }
 
@@ -296,7 +317,7 @@ public final class DefaultNatsConnectionFactory
     private void connectOnce() {
         Connector first = current.prepareFirst();
         if (first == null) {
-            getConnection();
+            awaitPrepared();
         } else {
             first.connectOnce();
         }

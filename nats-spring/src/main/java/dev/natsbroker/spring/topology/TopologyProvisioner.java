@@ -16,6 +16,7 @@ import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,9 +109,36 @@ public final class TopologyProvisioner implements SmartLifecycle {
     public void start() {
         running = true;
         provisionAtStart();
+        if (connectionFactory instanceof DefaultNatsConnectionFactory own) {
+            own.setBeforeUse(null); // nothing is left for createMissing
+        }
         PartitionWatch started = new PartitionWatch(connectionFactory, topology, provision);
         watch = started;
         started.start();
+    }
+
+    /**
+     * Creates what is missing, for a bean that uses the connection before the start. Updates are left to the start, because the consumers of
+     * listeners must get a new subject before its stream does. So is failing, because the bean may not need what is refused.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void createMissing(Connection connection) {
+        if (topology.isEmpty() || !provision.mayCreate()) {
+            return;
+        }
+        try {
+            retryUntil(clock.deadlineAfter(wait), limit -> {
+                JetStreamOptions options = optionsWith(limit);
+                MissingResources missing = new MissingResources(topology, connection, options);
+                provision(connection, options, missing.streams(), missing.consumers());
+            });
+        } catch (NatsException | TimeoutException e) {
+            log.warn("A bean uses the connection before all declared streams and consumers exist: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void provisionAtStart() {
@@ -124,7 +154,8 @@ public final class TopologyProvisioner implements SmartLifecycle {
             if (!clock.awaitDone(deadline, connected)) {
                 throw new TimeoutException();
             }
-            provisionUntil(deadline, connected.get());
+            Connection connection = connected.get();
+            retryUntil(deadline, limit -> provision(connection, limit));
         } catch (TimeoutException e) {
             log.warn(
                     "Declared streams and consumers are provisioned in the background: after {} ms {}",
@@ -144,11 +175,11 @@ public final class TopologyProvisioner implements SmartLifecycle {
         partitioned.forEach(routesOf(connection)::declare);
     }
 
-    private void provisionUntil(long deadline, Connection connection) throws TimeoutException, InterruptedException {
+    private void retryUntil(long deadline, Consumer<Duration> attempt) throws TimeoutException, InterruptedException {
         while (true) {
             Duration left = longer(clock.timeUntil(deadline), SHORTEST_ANSWER);
             try {
-                provision(connection, shorter(left, answerLimit));
+                attempt.accept(shorter(left, answerLimit));
                 return;
             } catch (NatsException e) {
                 if (!isPassing(e)) {
@@ -217,16 +248,27 @@ public final class TopologyProvisioner implements SmartLifecycle {
         }
     }
 
-    private void provision(Connection connection, Duration limit) {
-        JetStreamOptions options = JetStreamOptions.builder(connectionFactory.getJetStreamOptions())
+    private JetStreamOptions optionsWith(Duration limit) {
+        return JetStreamOptions.builder(connectionFactory.getJetStreamOptions())
                 .requestTimeout(limit)
                 .build();
+    }
+
+    private void provision(Connection connection, Duration limit) {
+        provision(connection, optionsWith(limit), topology.streams().values(), topology.consumers());
+    }
+
+    private void provision(
+            Connection connection,
+            JetStreamOptions options,
+            Collection<StreamConfiguration> declaredStreams,
+            Collection<ConsumerDeclaration> declaredConsumers) {
         PartitionProvisioning streams = new PartitionProvisioning(connection, options, provision);
         ConsumerProvisioning<ConsumerDeclaration> consumers =
                 ConsumerProvisioning.ofDeclared(connection, options, provision);
         List<NatsException> outages = new ArrayList<>();
         try {
-            for (StreamConfiguration declared : topology.streams().values()) {
+            for (StreamConfiguration declared : declaredStreams) {
                 Partitioning partitioning = Partitioning.declaredBy(declared);
                 if (partitioning == null) {
                     provisionUndivided(connection, streams, declared);
@@ -234,7 +276,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
                     despiteOutage(outages, () -> provisionPartitions(connection, options, declared, partitioning));
                 }
             }
-            for (ConsumerDeclaration declared : topology.consumers()) {
+            for (ConsumerDeclaration declared : declaredConsumers) {
                 List<String> partitions = partitionsOf(connection, streams, declared.stream());
                 if (partitions.isEmpty()) {
                     consumers.provision(declared);
