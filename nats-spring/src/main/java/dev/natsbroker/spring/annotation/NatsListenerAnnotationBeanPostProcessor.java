@@ -10,13 +10,16 @@ import dev.natsbroker.spring.service.NatsServiceAnnotationHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -46,6 +49,7 @@ public final class NatsListenerAnnotationBeanPostProcessor
 
     private final Map<Class<?>, List<ListenerAnnotationHandler>> handlersByClass = new ConcurrentHashMap<>();
     private final Queue<ListenerBean> early = new ConcurrentLinkedQueue<>();
+    private final Set<String> scoped = ConcurrentHashMap.newKeySet();
     private volatile boolean singletonsAreThere;
     private volatile String @Nullable [] handlerNames;
     private volatile @Nullable List<ListenerAnnotationHandler> handlerBeans;
@@ -73,8 +77,12 @@ public final class NatsListenerAnnotationBeanPostProcessor
         if (resolver == null || handlersOf(targetClass).isEmpty()) {
             return bean;
         }
+        if (ScopedProxyUtils.isScopedTarget(beanName) && !scoped.add(beanName)) {
+            return bean; // the listeners of the scope's first bean call this one too
+        }
         ListenerBean found = new ListenerBean(bean, beanName, targetClass, resolver);
         if (singletonsAreThere) {
+            ScopedListeners.warnIfScoped(found);
             register(found);
         } else {
             early.add(found);
@@ -148,9 +156,12 @@ public final class NatsListenerAnnotationBeanPostProcessor
 
     @Override
     public void afterSingletonsInstantiated() {
+        if (beanFactory != null) {
+            ScopedListeners.instantiate(beanFactory, type -> !handlersOf(type).isEmpty());
+        }
         singletonsAreThere = true;
         for (ListenerBean bean = early.poll(); bean != null; bean = early.poll()) {
-            register(bean);
+            register(ScopedListeners.throughProxy(bean, Objects.requireNonNull(beanFactory)));
         }
         handlersByClass.clear();
     }

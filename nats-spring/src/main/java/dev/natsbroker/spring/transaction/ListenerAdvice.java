@@ -71,18 +71,9 @@ public final class ListenerAdvice {
      * @throws IllegalArgumentException if the method's transaction does not fit the method, or the listener's inbox
      */
     public static ListenerAdvice of(Listener listener, Object bean, Method method) {
-        ListenerProxy proxy = new ListenerProxy(bean, method);
-        ListenerProxy.Place place = null;
-        DeclaredTransaction declared = null;
-        for (ListenerProxy.Place each : proxy.places()) {
-            DeclaredTransaction found = TransactionOutcomes.SPRING_TX
-                    ? DeclaredTransaction.of(each.advisor().getAdvice(), method, proxy.targetClass(), listener.beans)
-                    : null;
-            if (found != null) {
-                place = each;
-                declared = found;
-            }
-        }
+        ListenerProxy proxy = new ListenerProxy(ScopedTargets.current(bean), method);
+        ListenerProxy.Place place = placeOfTransaction(listener, proxy, method);
+        DeclaredTransaction declared = place == null ? null : transactionAt(place, listener, proxy, method);
         if (listener.inbox != null && TransactionOutcomes.SPRING_TX) {
             requireFit(
                     listener.id,
@@ -122,8 +113,32 @@ public final class ListenerAdvice {
         }
         if (proxy.exists()) {
             proxy.advise(place);
+            ScopedTargets.adviseEach(bean, target -> advise(listener, target, method));
         }
         return new ListenerAdvice(listener.id, proxy.exists(), declared, isDetached, proxy.has(ListenerProxy::isCache));
+    }
+
+    private static void advise(Listener listener, Object bean, Method method) {
+        ListenerProxy proxy = new ListenerProxy(bean, method);
+        if (proxy.exists()) {
+            proxy.advise(placeOfTransaction(listener, proxy, method));
+        }
+    }
+
+    /** The innermost, if there are several. */
+    private static ListenerProxy.@Nullable Place placeOfTransaction(
+            Listener listener, ListenerProxy proxy, Method method) {
+        return proxy.places().stream()
+                .filter(place -> transactionAt(place, listener, proxy, method) != null)
+                .reduce((outer, inner) -> inner)
+                .orElse(null);
+    }
+
+    private static @Nullable DeclaredTransaction transactionAt(
+            ListenerProxy.Place place, Listener listener, ListenerProxy proxy, Method method) {
+        return TransactionOutcomes.SPRING_TX
+                ? DeclaredTransaction.of(place.advisor().getAdvice(), method, proxy.targetClass(), listener.beans)
+                : null;
     }
 
     /** Where tenants are not named, the DataSource may only choose between a primary and its replicas. */
