@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.bucket;
 
+import dev.natsbroker.spring.client.ThreadContext;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
@@ -92,6 +93,7 @@ final class WatchSubscription {
     private void onMessage(Message message) throws InterruptedException {
         started.await();
         handling = true;
+        ThreadContext context = ThreadContext.beforeCall();
         try {
             Status status = message.getStatus();
             if (status == null) {
@@ -104,6 +106,7 @@ final class WatchSubscription {
         } finally {
             heardNanos = System.nanoTime();
             handling = false;
+            context.restore();
         }
     }
 

@@ -95,6 +95,7 @@ public final class GrowingThreads implements Executor {
 
     private static void run(Runnable task) {
         try {
+            ThreadContext.EMPTY.restore(); // also drops what the thread has inherited
             task.run();
         } catch (RuntimeException | Error e) {
             log.error("A callback failed", e);

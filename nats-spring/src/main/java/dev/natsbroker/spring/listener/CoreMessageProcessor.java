@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
 import dev.natsbroker.spring.listener.method.InboundMessage;
@@ -44,11 +45,13 @@ final class CoreMessageProcessor {
     /** Processes a message; returns a stage that completes when processing ends, or null if it has already ended. */
     @Nullable
     CompletionStage<?> process(Connection connection, Message message, SubjectPattern pattern) {
+        ThreadContext context = ThreadContext.beforeCall();
         NatsListenerContainer before = CurrentHandler.enter(container);
         try {
             return call(connection, message, pattern);
         } finally {
             CurrentHandler.leave(before);
+            context.restore();
         }
     }
 

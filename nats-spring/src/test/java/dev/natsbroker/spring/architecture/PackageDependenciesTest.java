@@ -141,8 +141,8 @@ class PackageDependenciesTest {
     }
 
     @Test
-    void shouldUseSpringSecurityOnlyForAccessTokens() {
-        onlyIn("org.springframework.security..", "callout.oidc");
+    void shouldUseSpringSecurityOnlyForAccessTokensAndItsContext() {
+        onlyIn("org.springframework.security..", "callout.oidc", "client.ThreadContext$Security");
         onlyIn("com.nimbusds..", "callout.oidc");
     }
 

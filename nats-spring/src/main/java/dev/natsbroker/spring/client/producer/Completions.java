@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client.producer;
 
 import dev.natsbroker.spring.client.GrowingThreads;
+import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.client.UnboundedExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class Completions {
 
         void start() {
             if (executor == null) {
-                completeAll();
+                completeAll(null);
             } else if (isShareable(executor)) {
                 submit();
             } else {
@@ -106,7 +107,7 @@ final class Completions {
             if (begun.get() < completions.size() - 1) {
                 submitSuccessor();
             }
-            completeAll();
+            completeAll(isShareable(executor) ? ThreadContext.beforeCall() : null);
         }
 
         /** Few callers block, and a second thread would only compete for the outcomes. */
@@ -118,12 +119,16 @@ final class Completions {
             }
         }
 
-        private void completeAll() {
+        /** {@code context} is restored after each callback; null on a thread that belongs to others. */
+        private void completeAll(@Nullable ThreadContext context) {
             int own = 0;
             try {
                 for (int next = begun.getAndIncrement(); next < completions.size(); next = begun.getAndIncrement()) {
                     own++;
                     completions.get(next).run();
+                    if (context != null) {
+                        context.restore();
+                    }
                 }
             } finally {
                 if (own > 0 && ended.addAndGet(own) == completions.size()) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
@@ -50,6 +51,7 @@ final class Worker implements Runnable {
     private final Queue<List<ListenerDelivery>> current = new ConcurrentLinkedQueue<>();
 
     private int currentCount;
+    private ThreadContext context = ThreadContext.EMPTY;
     private volatile @Nullable ListenerDelivery single;
     private volatile @Nullable Thread thread;
     private volatile boolean hasWaitedForSchema;
@@ -151,6 +153,7 @@ final class Worker implements Runnable {
     @Override
     public void run() {
         thread = Thread.currentThread();
+        context = ThreadContext.capture();
         NatsListenerContainer before = CurrentHandler.enter(observer.container());
         try {
             if (batchHandler == null) {
@@ -220,7 +223,12 @@ final class Worker implements Runnable {
         if (handler == null || observer.observe(message, () -> deliver(delivery, handler), e -> settle(delivery, e))) {
             settle(delivery, null);
         }
+        endCall();
+    }
+
+    private void endCall() {
         hasWaitedForSchema = false;
+        context.restore();
     }
 
     private void deliver(ListenerDelivery delivery, JetStreamMessageHandler handler) throws Exception {
@@ -261,6 +269,7 @@ final class Worker implements Runnable {
         if (objection != null) {
             counters.countReceived();
             settle(delivery, objection);
+            endCall();
         }
         return objection != null;
     }
@@ -314,7 +323,7 @@ final class Worker implements Runnable {
         if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
             deliveries.forEach(delivery -> settle(delivery, null));
         }
-        hasWaitedForSchema = false;
+        endCall();
     }
 
     private void batchFailed(List<ListenerDelivery> deliveries, Throwable failure) {

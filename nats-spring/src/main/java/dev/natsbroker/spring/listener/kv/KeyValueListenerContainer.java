@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.kv;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.BucketWatch;
@@ -217,6 +218,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
 
     private void call(Run running, BucketMessage message) {
         counters.countReceived();
+        ThreadContext context = ThreadContext.beforeCall();
         NatsListenerContainer before = CurrentHandler.enter(this);
         try {
             SchemaWait.run(() -> invoke(message), () -> !running.isStopped());
@@ -226,6 +228,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
             report(message, e);
         } finally {
             CurrentHandler.leave(before);
+            context.restore();
         }
     }
 
