@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.autoconfigure.binding.StrictBinding;
+import dev.natsbroker.autoconfigure.binding.UnreadProperties;
 import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.core.ConnectionProxy;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -8,6 +9,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.StartupMode;
 import io.nats.client.Connection;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,6 +19,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
@@ -50,6 +53,13 @@ import org.springframework.core.env.Environment;
     NatsListenersConfiguration.class
 })
 public final class NatsAutoConfiguration {
+
+    @Bean
+    static UnreadProperties natsUnreadProperties(ConfigurableApplicationContext context) {
+        return new UnreadProperties(
+                context,
+                Map.of("nats", NatsProperties.class, "nats.jetstream.listeners.<name>", ListenerOverrides.class));
+    }
 
     @Bean
     @ConditionalOnMissingBean(NatsConnectionDetails.class)

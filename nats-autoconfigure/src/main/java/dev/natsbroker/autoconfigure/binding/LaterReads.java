@@ -1,0 +1,88 @@
+package dev.natsbroker.autoconfigure.binding;
+
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.core.env.CommandLinePropertySource;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds the names that may be read after the start: by lazy and scoped beans, and by placeholders in properties that are not in use. */
+final class LaterReads {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(nats[._][^:}]+)", Pattern.CASE_INSENSITIVE);
+
+    private final Set<String> names = new HashSet<>();
+
+    private LaterReads() {}
+
+    /** Each stands for the names below it too. */
+    static Set<String> of(ConfigurableListableBeanFactory beans, List<EnumerablePropertySource<?>> sources) {
+        LaterReads reads = new LaterReads();
+        for (EnumerablePropertySource<?> source : sources) {
+            if (source.getSource() instanceof Map<?, ?> values) { // asking the source might decrypt or fetch a value
+                values.values().forEach(value -> reads.addPlaceholders(String.valueOf(value)));
+            } else if (source instanceof CommandLinePropertySource<?>) {
+                Stream.of(source.getPropertyNames())
+                        .forEach(name -> reads.addPlaceholders(String.valueOf(source.getProperty(name))));
+            }
+        }
+        for (String name : beans.getBeanDefinitionNames()) {
+            if (!beans.containsSingleton(name)) {
+                reads.addBean(beans, name);
+            }
+        }
+        return reads.names;
+    }
+
+    private void addBean(ConfigurableListableBeanFactory beans, String name) {
+        try {
+            Class<?> type =
+                    ClassUtils.getUserClass(Objects.requireNonNullElse(beans.getType(name, false), Object.class));
+            ConfigurationProperties bound = beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
+            if (bound != null) {
+                ReflectionUtils.doWithFields(
+                        type,
+                        field ->
+                                names.add(bound.prefix() + "." + DataObjectPropertyName.toDashedForm(field.getName())));
+            }
+            ReflectionUtils.doWithFields(type, this::addValue);
+            ReflectionUtils.doWithMethods(type, this::addValues);
+            Stream.of(type.getDeclaredConstructors()).forEach(this::addValues);
+            if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition) {
+                Optional.ofNullable(definition.getResolvedFactoryMethod()).ifPresent(this::addValues);
+            }
+        } catch (BeansException | IllegalStateException | LinkageError ignored) {
+            // A bean whose class cannot be loaded reads nothing.
+        }
+    }
+
+    private void addValues(Executable executable) {
+        addValue(executable);
+        Stream.of(executable.getParameters()).forEach(this::addValue);
+    }
+
+    private void addValue(AnnotatedElement element) {
+        Value value = element.getAnnotation(Value.class);
+        if (value != null) {
+            addPlaceholders(value.value());
+        }
+    }
+
+    private void addPlaceholders(String text) {
+        PLACEHOLDER.matcher(text).results().forEach(placeholder -> names.add(placeholder.group(1)));
+    }
+}
