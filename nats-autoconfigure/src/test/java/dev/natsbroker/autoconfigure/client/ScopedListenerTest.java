@@ -108,6 +108,15 @@ class ScopedListenerTest {
         assertThat(log).contains("its scope is not active");
     }
 
+    @Test
+    void shouldStartWithoutTheScope(CapturedOutput log) {
+        NATS.contextRunner()
+                .withUserConfiguration(Listeners.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(log).contains("its scope is not active");
+    }
+
     /** Returns what the listener has noted for a new message. */
     private String call(BeanFactory beans, String kind) {
         String id = UUID.randomUUID().toString();

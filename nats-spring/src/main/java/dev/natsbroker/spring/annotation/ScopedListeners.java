@@ -36,7 +36,7 @@ final class ScopedListeners {
             if (type != null && hasListeners.test(type)) {
                 try {
                     beans.getBean(name);
-                } catch (ScopeNotActiveException e) {
+                } catch (ScopeNotActiveException | IllegalStateException e) { // the latter if it is not registered
                     log.warn(
                             "The listeners of bean '{}' do not start, because its scope is not active; move them to a singleton",
                             ScopedProxyUtils.getOriginalBeanName(name));
