@@ -3,22 +3,19 @@ package dev.natsbroker.spring.config;
 import dev.natsbroker.spring.listener.jetstream.JetStreamBatchMethodHandler.ElementReader;
 import dev.natsbroker.spring.listener.method.InboundMessage;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
+import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Message;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedParameterizedType;
-import java.lang.reflect.Method;
-import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.validation.BeanPropertyBindingResult;
 import org.springframework.validation.Validator;
@@ -35,56 +32,35 @@ final class BatchElements {
     private final PayloadConverters converters;
     private final Type payloadType;
     private final boolean asMessage;
+    private final boolean asOptional;
     private final boolean nullable;
     private final @Nullable Validator validator;
 
-    private BatchElements(
-            PayloadConverters converters,
-            Type payloadType,
-            boolean asMessage,
-            boolean nullable,
-            @Nullable Validator validator) {
+    private BatchElements(MethodParameter element, PayloadConverters converters, @Nullable Validator validator) {
         this.converters = converters;
-        this.payloadType = payloadType;
-        this.asMessage = asMessage;
-        this.nullable = nullable;
-        this.validator = validator;
+        this.asMessage = element.getParameterType() == org.springframework.messaging.Message.class;
+        this.asOptional = element.getParameterType() == Optional.class;
+        ResolvableType type = ResolvableType.forType(element.getGenericParameterType());
+        ResolvableType payload = asMessage || asOptional ? type.getGeneric(0) : type;
+        this.payloadType = payload.resolve() == null ? Object.class : payload.getType();
+        this.nullable = element.isOptional();
+        this.validator = Arrays.stream(element.getParameterAnnotations()).anyMatch(BatchElements::isValidation)
+                ? validator
+                : null;
     }
 
     /**
-     * A reader for the elements of the method's argument of type {@code List}.
+     * A reader for the elements of the method's list of payloads or messages.
      *
-     * @throws IllegalArgumentException if it has none
+     * @throws IllegalArgumentException if it has no list
      */
-    static ElementReader of(Method method, PayloadConverters converters, @Nullable Validator validator) {
-        for (int i = 0; i < method.getParameterCount(); i++) {
-            ResolvableType parameter = ResolvableType.forMethodParameter(method, i);
-            if (parameter.resolve() == List.class) {
-                ResolvableType element = parameter.getGeneric(0);
-                if (element.resolve(Object.class) == Message.class) {
-                    return CopiedHeaders::mark;
-                }
-                boolean asMessage = element.resolve(Object.class) == org.springframework.messaging.Message.class;
-                ResolvableType payload = asMessage ? element.getGeneric(0) : element;
-                Parameter list = method.getParameters()[i];
-                boolean valid = Arrays.stream(list.getAnnotations()).anyMatch(BatchElements::isValidation);
-                Type type = payload.resolve() == null ? Object.class : payload.getType();
-                return new BatchElements(converters, type, asMessage, mayHoldNull(list), valid ? validator : null)
-                        ::read;
-            }
+    static ElementReader of(ListenerMethod method, PayloadConverters converters, @Nullable Validator validator) {
+        MethodParameter element = method.batchElement();
+        if (element == null || element.getParameterType() == Message.class) {
+            return CopiedHeaders::mark;
         }
-        throw new IllegalArgumentException("Batch listener " + method + " needs an argument of type List");
-    }
-
-    private static boolean mayHoldNull(Parameter list) {
-        Payload payload = AnnotatedElementUtils.findMergedAnnotation(list, Payload.class);
-        return (payload != null && !payload.required())
-                || (list.getAnnotatedType() instanceof AnnotatedParameterizedType type
-                        && Arrays.stream(type.getAnnotatedActualTypeArguments()[0].getAnnotations())
-                                .anyMatch(annotation -> annotation
-                                        .annotationType()
-                                        .getSimpleName()
-                                        .equals("Nullable")));
+        BatchElements elements = new BatchElements(element, converters, validator);
+        return elements.asOptional ? message -> Optional.ofNullable(elements.read(message)) : elements::read;
     }
 
     private static boolean isValidation(Annotation annotation) {
@@ -93,11 +69,15 @@ final class BatchElements {
 
     /** An unreadable element fails individually, whatever the converter or validator throws. */
     private @Nullable Object read(Message message) {
-        if (isEmpty(message) && !asMessage && !MAYBE_EMPTY.contains(payloadType)) {
-            if (nullable && !Tombstones.isEventWithoutData(message, payloadType)) {
+        if (isEmpty(message) && !asMessage) {
+            boolean maybeEmpty = MAYBE_EMPTY.contains(payloadType);
+            if (nullable
+                    && (maybeEmpty
+                            ? Tombstones.standsForNull(message)
+                            : !Tombstones.isEventWithoutData(message, payloadType))) {
                 return null;
             }
-            if (Tombstones.isOne(message)) {
+            if (!maybeEmpty && Tombstones.isOne(message)) {
                 throw noPayload(message, null);
             }
         }
@@ -106,7 +86,10 @@ final class BatchElements {
             if (validator != null) {
                 validate(validator, payload, message);
             }
-            return asMessage ? new GenericMessage<>(payload, new InboundMessage(message, null).getHeaders()) : payload;
+            return asMessage
+                    ? new GenericMessage<>(
+                            payload, InboundMessage.ofStream(message, null).getHeaders())
+                    : payload;
         } catch (InvalidMessageException e) {
             throw e;
         } catch (RuntimeException e) {

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.listener.CoreListenerOptions;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.listener.method.ListenerKind;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.util.List;
@@ -119,6 +120,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     ListenerHandler methodHandler(NatsListenerContainerFactory defaults) {
         ListenerMethod listener = listenerMethod(defaults);
         listener.requireVariables(subjects);
+        listener.checkArguments(ListenerKind.CORE, subjects);
         return ListenerHandler.of(listener);
     }
 

@@ -17,6 +17,7 @@ import dev.natsbroker.spring.listener.jetstream.JetStreamMessageHandler;
 import dev.natsbroker.spring.listener.jetstream.JetStreamMethodHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
+import dev.natsbroker.spring.listener.method.ListenerKind;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.MessageSignature;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
@@ -318,10 +319,13 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     private JetStreamMethodHandler methodHandler(NatsListenerContainerFactory defaults, ListenerSettings how) {
         if (listenerClass != null) {
             HandlerSelector selector = listenerClass.selector(subjects, defaults);
+            selector.methods()
+                    .forEach(each -> each.method().checkArguments(ListenerKind.STREAM, each.patterns(subjects)));
             return new JetStreamMethodHandler(
                     selector, timeout(defaults), subjects, defaults.getConverters(), how, defaults.getObservation());
         }
         ListenerMethod called = listenerMethod(defaults, Ack.class);
+        called.checkArguments(ListenerKind.STREAM, subjects);
         return new JetStreamMethodHandler(
                 called, timeout(defaults), subjects, sendTo, defaults.getConverters(), how, defaults.getObservation());
     }
@@ -344,8 +348,10 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                 getId(),
                 called,
                 timeout(defaults),
-                BatchElements.of(method(), defaults.getConverters(), defaults.getValidator()));
+                BatchElements.of(called, defaults.getConverters(), defaults.getValidator()));
+        called.checkArguments(ListenerKind.BATCH, subjects);
         all.setStream(stream);
+        all.setSubjects(subjects);
         all.setAdvice(method -> adviceOf(method, listener));
         return once == null ? all : once.wrap(all);
     }

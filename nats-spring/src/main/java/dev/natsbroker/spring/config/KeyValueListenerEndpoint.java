@@ -9,6 +9,7 @@ import dev.natsbroker.spring.listener.kv.BucketMessage;
 import dev.natsbroker.spring.listener.kv.KeyValueListenerContainer;
 import dev.natsbroker.spring.listener.kv.KeyValueListenerOptions;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
+import dev.natsbroker.spring.listener.method.ListenerKind;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
@@ -95,6 +96,7 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
     ListenerHandler methodHandler(NatsListenerContainerFactory defaults) {
         ListenerMethod called = listenerMethod(defaults, BucketEntry.class);
         called.result().warnIfIneffective(false);
+        called.checkArguments(ListenerKind.BUCKET, keys);
         Type type = entryType(method());
         return message ->
                 called.invoke(message, decode(((BucketMessage) message).getEntry(), type, defaults.getConverters()));

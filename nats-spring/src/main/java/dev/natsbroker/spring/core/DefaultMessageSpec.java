@@ -6,6 +6,7 @@ import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.SubjectTemplate;
+import dev.natsbroker.spring.support.converter.OptionalReplies;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
 import io.nats.client.Connection;
@@ -122,8 +123,9 @@ final class DefaultMessageSpec implements MessageSpec {
         return this.<T>read(request(), replyType.getType());
     }
 
+    @SuppressWarnings("unchecked")
     private <T> T read(Message reply, Type replyType) {
-        return converters.read(Requests.requireNoError(subject, reply), replyType);
+        return (T) OptionalReplies.read(Requests.requireNoError(subject, reply), replyType, converters);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.natsbroker.spring.exchange;
 import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.MessageKeys;
-import java.util.Collection;
+import dev.natsbroker.spring.support.converter.HeaderTexts;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -105,11 +105,7 @@ final class ExchangeArgument {
     }
 
     private static void put(String name, Object value, MessageSpec spec) {
-        if (value instanceof Collection<?> several) {
-            spec.header(name, several.stream().map(String::valueOf).toArray(String[]::new));
-        } else {
-            spec.header(name, value.toString());
-        }
+        spec.header(name, HeaderTexts.ofDeclared(name, value));
     }
 
     private enum Role {

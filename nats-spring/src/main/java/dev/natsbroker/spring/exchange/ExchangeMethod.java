@@ -2,9 +2,17 @@ package dev.natsbroker.spring.exchange;
 
 import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.core.NatsOperations;
+import dev.natsbroker.spring.listener.method.GenericTypes;
+import dev.natsbroker.spring.listener.method.KotlinFunction;
+import dev.natsbroker.spring.listener.method.KotlinFunctions;
+import dev.natsbroker.spring.listener.method.ReactiveTypes;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.listener.method.SuspendFunctions;
 import dev.natsbroker.spring.reactive.ReactorObservations;
+import dev.natsbroker.spring.support.converter.OptionalReplies;
+import dev.natsbroker.spring.support.converter.ValueClass;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,16 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.Nullness;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
 /** Implements one method of an exchange interface, from metadata resolved up front. Thread-safe. */
 final class ExchangeMethod {
+    private static final Logger LOG = LoggerFactory.getLogger(ExchangeMethod.class);
     private static final boolean REACTOR =
             ClassUtils.isPresent("reactor.core.publisher.Mono", ExchangeMethod.class.getClassLoader());
 
@@ -34,6 +47,16 @@ final class ExchangeMethod {
     private final List<ExchangeArgument> arguments;
     private final Shape shape;
     private final ParameterizedTypeReference<?> replyType;
+    private final @Nullable SuspendedCall suspended;
+
+    /** Whether a reply without a value is null; it is then requested in an {@code Optional}. */
+    private final boolean nullable;
+
+    /** For a result such as a {@code Flux}, which gets the elements of a reply that is a list. */
+    private final @Nullable ReactiveAdapter elements;
+
+    /** The Kotlin value class of the result, if the method returns only the value in it. */
+    private final @Nullable ValueClass unboxed;
 
     ExchangeMethod(
             Class<?> type,
@@ -45,18 +68,69 @@ final class ExchangeMethod {
         this.subject = subject;
         this.timeout = timeout;
         this.arguments = argumentsOf(type, method);
+        this.suspended = suspendedCallOf(method);
+        this.elements = multiValueAdapterOf(method.getReturnType());
+        this.unboxed = suspended == null ? unboxedResultOf(method) : null;
         ResolvableType returned = ResolvableType.forMethodReturnType(method, type);
-        ResolvableType reply = isLater(returned.resolve(Object.class)) ? returned.getGeneric(0) : returned;
-        this.shape = shapeOf(returned.resolve(Object.class), reply.resolve(Object.class));
-        this.replyType = ParameterizedTypeReference.forType(GenericTypeResolver.resolveType(reply.getType(), type));
+        Type reply = unboxed == null ? replyOf(type, method, returned) : unboxed.type();
+        this.shape = shapeOf(
+                suspended == null ? returned.toClass() : Reactor.monoType(),
+                ResolvableType.forType(reply).toClass());
+        this.nullable = suspended != null
+                || elements != null
+                || (shape == Shape.VALUE && Nullness.forMethodReturnType(method) == Nullness.NULLABLE);
+        this.replyType = ParameterizedTypeReference.forType(nullable ? OptionalReplies.orEmpty(reply) : reply);
         requireMatch(method);
+    }
+
+    private static @Nullable SuspendedCall suspendedCallOf(Method method) {
+        if (!SuspendFunctions.isOne(method)) {
+            return null;
+        }
+        SuspendFunctions.requireCoroutines(method);
+        return new SuspendedCall(method);
+    }
+
+    private static @Nullable ReactiveAdapter multiValueAdapterOf(Class<?> returned) {
+        ReactiveAdapter adapter = isLater(returned) ? null : ReactiveTypes.adapterOf(returned);
+        return adapter != null && adapter.isMultiValue() ? adapter : null;
+    }
+
+    private static @Nullable ValueClass unboxedResultOf(Method method) {
+        KotlinFunction function = KotlinFunctions.find(method);
+        return function == null ? null : function.unboxedResult();
+    }
+
+    private static Type replyOf(Class<?> type, Method method, ResolvableType returned) {
+        if (SuspendFunctions.isOne(method)) {
+            ResolvableType result = ResolvableType.forMethodParameter(method, method.getParameterCount() - 1, type)
+                    .getGeneric(0);
+            return SuspendFunctions.isValue(result) ? GenericTypes.resolve(result) : Void.class;
+        }
+        if (multiValueAdapterOf(returned.toClass()) != null) {
+            return ResolvableType.forClassWithGenerics(
+                            List.class, ResolvableType.forType(GenericTypes.resolve(returned.getGeneric(0))))
+                    .getType();
+        }
+        ResolvableType reply = isLater(returned.toClass()) ? returned.getGeneric(0) : returned;
+        if (ReactiveTypes.isOne(reply.toClass())) {
+            LOG.warn(
+                    "Method {} cannot read a reply as {}; return the value, a CompletableFuture or a Mono",
+                    method,
+                    reply);
+        }
+        return GenericTypeResolver.resolveType(reply.getType(), type);
     }
 
     private static List<ExchangeArgument> argumentsOf(Class<?> type, Method method) {
         List<ExchangeArgument> arguments = new ArrayList<>();
-        for (int i = 0; i < method.getParameterCount(); i++) {
+        int count = method.getParameterCount() - (SuspendFunctions.isOne(method) ? 1 : 0);
+        for (int i = 0; i < count; i++) {
             MethodParameter parameter = new MethodParameter(method, i).withContainingClass(type);
             parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
+            if (ReactiveTypes.isOne(parameter.getParameterType())) {
+                LOG.warn("Argument {} of {} is not subscribed to; pass its value, or a List of its values", i, method);
+            }
             arguments.add(ExchangeArgument.of(parameter));
         }
         return arguments;
@@ -104,6 +178,17 @@ final class ExchangeMethod {
     /** Sends the message; {@code values} are the arguments of the call. */
     @Nullable
     Object invoke(@Nullable Object... values) {
+        if (elements != null) {
+            return Reactor.elements(elements, () -> requestAsync(values));
+        }
+        Object result = send(values);
+        if (suspended != null) {
+            return suspended.await(result, values);
+        }
+        return unboxed == null ? result : unboxed.unbox(result);
+    }
+
+    private @Nullable Object send(@Nullable Object... values) {
         switch (shape) {
             case PUBLISH:
                 spec(values).publish();
@@ -114,12 +199,21 @@ final class ExchangeMethod {
             case PUBLISH_MONO:
                 return Reactor.run(() -> spec(values).publish());
             case FUTURE:
-                return spec(values).requestAsync(replyType);
+                return requestAsync(values);
             case MONO:
-                return Reactor.mono(() -> spec(values).requestAsync(replyType));
+                return Reactor.mono(() -> requestAsync(values));
             default:
-                return spec(values).request(replyType);
+                return valueOf(spec(values).request(replyType));
         }
+    }
+
+    private CompletableFuture<?> requestAsync(@Nullable Object... values) {
+        CompletableFuture<?> reply = spec(values).requestAsync(replyType);
+        return nullable ? reply.<@Nullable Object>thenApply(this::valueOf) : reply;
+    }
+
+    private @Nullable Object valueOf(@Nullable Object reply) {
+        return nullable && reply instanceof Optional<?> optional ? optional.orElse(null) : reply;
     }
 
     private MessageSpec spec(@Nullable Object... values) {
@@ -161,6 +255,14 @@ final class ExchangeMethod {
     private static final class Reactor {
         static boolean isMono(Class<?> type) {
             return type == Mono.class;
+        }
+
+        static Class<?> monoType() {
+            return Mono.class;
+        }
+
+        static Object elements(ReactiveAdapter adapter, Supplier<CompletableFuture<?>> request) {
+            return adapter.fromPublisher(((Mono<?>) mono(request)).flatMapIterable(reply -> (List<?>) reply));
         }
 
         static Object run(Runnable send) {

@@ -29,7 +29,7 @@ import org.springframework.core.annotation.AliasFor;
  *
  * A method that returns a value sends a request, and may return the reply, a {@code CompletableFuture} or a {@code Mono}. A method that
  * returns nothing ({@code void}, {@code CompletableFuture<Void>}, {@code Mono<Void>}) publishes. Errors are those of
- * {@code NatsOperations}.
+ * {@code NatsOperations}. A Kotlin function may suspend. A {@code Flux} or {@code Flow} gets the elements of a reply that is a list.
  *
  * <p>Arguments: {@code @DestinationVariable} for the {@code {placeholders}} of the subject, {@code @Header}, {@code @Headers}
  * (a map), and one for the payload, with or without {@code @Payload}. All attributes support <code>${…}</code>.

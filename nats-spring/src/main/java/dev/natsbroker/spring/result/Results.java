@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.result;
 
+import dev.natsbroker.spring.support.converter.ValueClass;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,7 +36,7 @@ public final class Results {
             return result;
         }
         return switch (ResultKind.of(result)) {
-            case VALUE -> result;
+            case VALUE -> ValueClass.holdsNull(result) ? null : result;
             case UNIT -> null;
             case OPTIONAL -> resolve(contentOf(result));
             case KOTLIN_RESULT -> resolve(KotlinResults.getOrThrow(result));

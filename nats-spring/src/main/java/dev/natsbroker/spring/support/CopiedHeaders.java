@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.support;
 
+import dev.natsbroker.spring.support.converter.ValueClass;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.List;
@@ -92,11 +93,14 @@ public final class CopiedHeaders {
      */
     public static void forEachToSend(Map<?, ?> headers, BiConsumer<String, Object> action) {
         headers.forEach((key, value) -> {
-            if (key != null && value != null && isSent(key.toString(), value, headers)) {
+            if (key != null
+                    && value != null
+                    && !(value instanceof BatchValues)
+                    && isSent(key.toString(), value, headers)) {
                 action.accept(key.toString(), value);
             }
         });
-        Object key = headers.get(MessageKeys.TEXT_HEADER);
+        Object key = keyIn(headers);
         if (key != null && !isReplaced(MessageKeys.WIRE_HEADER, headers)) {
             action.accept(MessageKeys.WIRE_HEADER, MessageKeys.encode(textOf(key)));
         }
@@ -104,7 +108,7 @@ public final class CopiedHeaders {
 
     /** Whether the application has given these headers a key, other than by copying that of a received message. */
     public static boolean haveOwnKey(Map<?, ?> headers) {
-        Object key = headers.get(MessageKeys.TEXT_HEADER);
+        Object key = keyIn(headers);
         Object encoded = headers.get(MessageKeys.WIRE_HEADER);
         if (encoded != null && isSent(MessageKeys.WIRE_HEADER, encoded, headers)) {
             return true;
@@ -115,6 +119,11 @@ public final class CopiedHeaders {
     @SuppressWarnings("ReferenceEquality") // an equal value that is not the received one is the application's own
     private static boolean isSent(String name, Object value, Map<?, ?> headers) {
         return !name.startsWith(LOCAL_PREFIX) && !(isMarked(name) && value == headers.get(MARK_PREFIX + name));
+    }
+
+    private static @Nullable Object keyIn(Map<?, ?> headers) {
+        Object key = headers.get(MessageKeys.TEXT_HEADER);
+        return key instanceof BatchValues ? null : key;
     }
 
     private static boolean isReplaced(String name, Map<?, ?> headers) {
@@ -128,7 +137,7 @@ public final class CopiedHeaders {
             throw new IllegalArgumentException("The message key is a "
                     + key.getClass().getSimpleName() + ", but must be text, or an object that toString() identifies");
         }
-        return key.toString();
+        return ValueClass.textOf(key);
     }
 
     /** Returns the headers without copied instructions, and with the key in its encoding. They are not modified. */

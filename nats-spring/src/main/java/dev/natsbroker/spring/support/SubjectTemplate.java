@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.support;
 
+import dev.natsbroker.spring.support.converter.ValueClass;
 import java.util.Arrays;
 import org.apiguardian.api.API;
 
@@ -60,7 +61,7 @@ public final class SubjectTemplate {
     }
 
     private static String token(String variable, Object value, String template) {
-        String text = String.valueOf(value);
+        String text = ValueClass.textOf(value);
         boolean valid = !text.isEmpty()
                 && text.chars().noneMatch(c -> c == '.' || c == '*' || c == '>' || c <= ' ' || c == 127);
         if (!valid) {

@@ -82,6 +82,8 @@ class PackageDependenciesTest {
                 "reactive",
                 "result.Publishers$Reactor",
                 "exchange.ExchangeMethod$Reactor",
+                "exchange.SuspendedCall",
+                "listener.method.ReactiveTypes$Reactor",
                 "transaction.ReactiveOutcomes$Reactor",
                 "transaction.ReactiveOutbox",
                 "transaction.ReactiveTransactionalPublisher",

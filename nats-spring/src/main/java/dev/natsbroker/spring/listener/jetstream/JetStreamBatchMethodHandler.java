@@ -1,15 +1,14 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.listener.method.BatchMessage;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
-import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
+import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.InboxEntry;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
 import io.nats.client.Message;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler {
     private final AwaitedMethod method;
     private final ElementReader reader;
+    private final ListenerMethod called;
     private @Nullable String stream;
+    private List<SubjectPattern> subjects = List.of();
 
     /** Converts messages to elements of the method's list argument. Thread-safe. */
     @FunctionalInterface
@@ -50,9 +51,10 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
             String listenerId, ListenerMethod method, @Nullable Duration timeout, ElementReader reader) {
         method.result().warnIfIneffective(false);
         this.reader = reader;
+        this.called = method;
         this.method = new AwaitedMethod(listenerId, method, timeout, message -> {
             Batch batch = (Batch) message;
-            return method.invoke(batch, batch.elements, batch.ack);
+            return method.invoke(batch, batch.ack);
         });
     }
 
@@ -66,6 +68,11 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
         this.stream = stream;
     }
 
+    /** Sets the subjects whose placeholders the method takes; call it before the listener starts. */
+    public void setSubjects(List<SubjectPattern> subjects) {
+        this.subjects = subjects;
+    }
+
     @Override
     public void onMessages(List<Message> messages, Ack ack) throws Exception {
         invoke(messages, ack, null);
@@ -74,10 +81,10 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
     /** @param entry what to record in the method's transaction; null without an inbox */
     void invoke(List<Message> messages, Ack ack, @Nullable InboxEntry entry) throws Exception {
         Map<Integer, Throwable> failures = new TreeMap<>();
-        List<@Nullable Object> elements = new ArrayList<>();
+        Batch batch = new Batch(called, stream, messages, ack);
         for (int i = 0; i < messages.size(); i++) {
             try {
-                elements.add(reader.read(messages.get(i)));
+                batch.add(messages.get(i), reader.read(messages.get(i)), subjects);
             } catch (InvalidMessageException e) {
                 failures.put(i, SchemaWait.markIncoming(e));
             }
@@ -89,47 +96,15 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
             }
             throw BatchFailureException.beforeHandling(failures);
         }
-        method.call(new Batch(stream, messages.get(0), elements, ack), ack, entry);
+        method.call(batch, ack, entry);
     }
 
-    /** A batch as a Spring message for handler methods; it has the headers common to all elements. */
-    private static final class Batch extends ListenerMessage {
-        private final @Nullable String stream;
-        private final Message first;
-        private final List<@Nullable Object> elements;
+    private static final class Batch extends BatchMessage {
         private final Ack ack;
 
-        Batch(@Nullable String stream, Message first, List<@Nullable Object> elements, Ack ack) {
-            this.stream = stream;
-            this.first = first;
-            this.elements = elements;
+        Batch(ListenerMethod method, @Nullable String stream, List<Message> messages, Ack ack) {
+            super(method, stream, messages);
             this.ack = ack;
-        }
-
-        @Override
-        public @Nullable Message getNativeMessage() {
-            return null;
-        }
-
-        @Override
-        public String getSubject() {
-            return first.getSubject();
-        }
-
-        @Override
-        public @Nullable String getContentType() {
-            return null;
-        }
-
-        @Override
-        public Object getPayload() {
-            return elements;
-        }
-
-        @Override
-        protected void collectHeaders(Map<String, Object> target) {
-            target.put(NatsHeaders.STREAM, stream == null ? first.metaData().getStream() : stream);
-            target.put(NatsHeaders.CONSUMER, first.metaData().getConsumer());
         }
     }
 }

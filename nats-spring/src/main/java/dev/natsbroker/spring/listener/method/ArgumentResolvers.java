@@ -2,10 +2,12 @@ package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.Sender;
+import dev.natsbroker.spring.support.BatchValues;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.Tombstones;
+import dev.natsbroker.spring.support.converter.ValueClass;
 import io.nats.client.Connection;
 import io.nats.client.impl.Headers;
 import java.util.Collection;
@@ -13,8 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.converter.SmartMessageConverter;
@@ -31,19 +35,36 @@ final class ArgumentResolvers {
 
     /** {@code @Header}: a list or array gets all values of a header, and a missing header throws a dedicated exception. */
     static final class OfHeader extends HeaderMethodArgumentResolver {
+        private final ConversionService conversion;
+
         OfHeader(ConversionService conversion, @Nullable ConfigurableBeanFactory beanFactory) {
             super(conversion, beanFactory);
+            this.conversion = conversion;
+        }
+
+        /** Spring converts nothing if the value is a list already, whatever its elements are. */
+        @Override
+        public @Nullable Object resolveArgument(MethodParameter parameter, Message<?> message) throws Exception {
+            Object value = super.resolveArgument(parameter, message);
+            boolean unconverted = value instanceof List<?> values
+                    && !values.isEmpty()
+                    && values.get(0) instanceof String
+                    && parameter.nested().getNestedParameterType() != String.class;
+            return unconverted ? conversion.convert(value, new TypeDescriptor(parameter)) : value;
         }
 
         @Override
         protected @Nullable Object resolveArgumentInternal(MethodParameter parameter, Message<?> message, String name)
                 throws Exception {
             Object value = super.resolveArgumentInternal(parameter, message, name);
+            if (value instanceof BatchValues) {
+                return null; // the argument has no room for a value of each message
+            }
             if (value instanceof String text && PublishInstructions.staysBehind(name)) {
                 value = new String(text.toCharArray()); // a listener that sends this value on does so on purpose
             }
             Class<?> type = parameter.nestedIfOptional().getNestedParameterType();
-            boolean several = Collection.class.isAssignableFrom(type) || type.isArray();
+            boolean several = Collection.class.isAssignableFrom(type) || (type.isArray() && type != byte[].class);
             // Otherwise a single value would be split at its commas.
             return several && value instanceof String text ? List.of(text) : value;
         }
@@ -58,8 +79,8 @@ final class ArgumentResolvers {
     }
 
     /**
-     * {@code @Payload}: passes bytes through. An empty payload is null for an optional argument. For a required one it is what the converter
-     * reads from no bytes, unless the message is a tombstone.
+     * {@code @Payload}: passes bytes through. An empty payload is null for an optional argument, unless it is an empty text. For a required
+     * one it is what the converter reads from no bytes, unless the message is a tombstone.
      */
     static final class OfPayload extends PayloadMethodArgumentResolver {
         private final SmartMessageConverter converter;
@@ -71,38 +92,59 @@ final class ArgumentResolvers {
 
         @Override
         public @Nullable Object resolveArgument(MethodParameter parameter, Message<?> message) throws Exception {
-            Object payload = message.getPayload();
-            Class<?> type = parameter.getParameterType();
-            if (payload instanceof byte[] bytes) {
-                if (type == byte[].class) {
-                    return bytes;
-                }
-                if (bytes.length == 0 && type.isAssignableFrom(String.class) && type != Object.class) {
-                    return "";
-                }
-                if (bytes.length == 0 && isRequired(parameter) && !isTombstone(message)) {
-                    return readEmpty(parameter, message);
-                }
-                if (bytes.length == 0 && isEventWithoutData(parameter, message)) {
-                    Object event = converter.fromMessage(message, type, parameter);
-                    return type == Optional.class ? Optional.ofNullable(event) : event;
-                }
+            if (!(message.getPayload() instanceof byte[] bytes)) {
+                return super.resolveArgument(parameter, message);
             }
-            return super.resolveArgument(parameter, message);
+            if (bytes.length == 0) {
+                return resolveEmpty(parameter, message);
+            }
+            return parameter.getParameterType() == byte[].class ? bytes : super.resolveArgument(parameter, message);
         }
 
-        private @Nullable Object readEmpty(MethodParameter parameter, Message<?> message) throws Exception {
+        private @Nullable Object resolveEmpty(MethodParameter parameter, Message<?> message) throws Exception {
+            Class<?> type = parameter.getParameterType();
+            if (isEventWithoutData(parameter, message) && !isRequired(parameter)) {
+                Object event = converter.fromMessage(message, type, parameter);
+                return type == Optional.class ? Optional.ofNullable(event) : event;
+            }
+            boolean isText = type.isAssignableFrom(String.class);
+            if ((isText || type == byte[].class || ValueClass.of(type) != null)
+                    && hasNoValue(message)
+                    && takesNull(parameter)) {
+                return null;
+            }
+            if (type == byte[].class || (isText && type != Object.class)) {
+                return isText ? "" : message.getPayload();
+            }
+            Object value = isRequired(parameter) && !isTombstone(message) ? readEmpty(parameter, message) : null;
+            // Spring's resolver returns an empty Optional, or reports that the payload must not be empty.
+            return value != null || takesNull(parameter) ? value : super.resolveArgument(parameter, message);
+        }
+
+        private @Nullable Object readEmpty(MethodParameter parameter, Message<?> message) {
             Object value;
             try {
                 value = converter.fromMessage(message, resolveTargetClass(parameter, message), parameter);
             } catch (PayloadConversionException noValue) {
-                value = null;
+                return null;
             }
-            if (value == null) {
-                return super.resolveArgument(parameter, message); // reports that the payload must not be empty
+            if (value != null) {
+                validate(message, parameter, value);
             }
-            validate(message, parameter, value);
             return value;
+        }
+
+        /** A Kotlin function refuses null unless its type allows it, whatever the annotation says. */
+        private static boolean takesNull(MethodParameter parameter) {
+            return parameter.getParameterType() != Optional.class
+                    && (parameter.isOptional()
+                            || (!isRequired(parameter) && !KotlinDetector.isKotlinType(parameter.getDeclaringClass())));
+        }
+
+        private static boolean hasNoValue(Message<?> message) {
+            return message instanceof InboundMessage view
+                    ? Tombstones.standsForNull(view.getNativeMessage())
+                    : isTombstone(message);
         }
 
         private static boolean isRequired(MethodParameter parameter) {

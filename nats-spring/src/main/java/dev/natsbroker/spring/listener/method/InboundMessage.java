@@ -5,6 +5,7 @@ import dev.natsbroker.spring.support.ControlHeaders;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import io.nats.client.impl.NatsJetStreamMetaData;
 import java.util.Map;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,17 @@ public class InboundMessage extends ListenerMessage {
     public InboundMessage(Message message, @Nullable SubjectPattern pattern) {
         this.message = message;
         this.pattern = pattern;
+    }
+
+    /** Creates a view of a consumer's message, with its metadata among the headers. */
+    public static InboundMessage ofStream(Message message, @Nullable SubjectPattern pattern) {
+        return new InboundMessage(message, pattern) {
+            @Override
+            protected void collectHeaders(Map<String, Object> target) {
+                super.collectHeaders(target);
+                collectMetadata(target);
+            }
+        };
     }
 
     @Override
@@ -75,6 +87,18 @@ public class InboundMessage extends ListenerMessage {
                     DestinationVariableMethodArgumentResolver.DESTINATION_TEMPLATE_VARIABLES_HEADER,
                     pattern.variablesOf(message.getSubject()));
         }
+    }
+
+    /** Adds what a consumer says about its message. */
+    protected final void collectMetadata(Map<String, Object> target) {
+        // the reply subject is for acknowledgements, not for replies
+        target.remove(NatsHeaders.REPLY_TO);
+        NatsJetStreamMetaData about = getNativeMessage().metaData();
+        target.put(NatsHeaders.STREAM, about.getStream());
+        target.put(NatsHeaders.CONSUMER, about.getConsumer());
+        target.put(NatsHeaders.STREAM_SEQUENCE, about.streamSequence());
+        target.put(NatsHeaders.DELIVERY, about.deliveredCount());
+        target.put(NatsHeaders.TIMESTAMP, about.timestamp());
     }
 
     private static void putIfPresent(Map<String, Object> target, String name, @Nullable String value) {

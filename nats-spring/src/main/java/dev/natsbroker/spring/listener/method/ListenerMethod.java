@@ -2,12 +2,12 @@ package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.result.ResultType;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
+import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.SchemaOutage;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import java.lang.reflect.Method;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,7 @@ import org.springframework.messaging.handler.annotation.support.MethodArgumentNo
 import org.springframework.messaging.handler.annotation.support.MethodArgumentTypeMismatchException;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
+import org.springframework.util.Assert;
 
 /**
  * An invocable listener method. The resolver for each argument is selected once. Exceptions of the method propagate unchanged; argument
@@ -38,43 +39,62 @@ import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 public final class ListenerMethod extends InvocableHandlerMethod {
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
-    /** By position; null where the container provides the argument. */
-    private final @Nullable HandlerMethodArgumentResolver[] resolvers;
+    /** By position, without the continuation of a suspend function. */
+    private final List<ListenerArgument> arguments;
+
+    /** The lists of a batch method, apart from that of its payloads or messages. */
+    private final List<ListenerArgument> furtherLists;
+
+    private final int positionOfElements;
+    private final @Nullable KotlinFunction kotlin;
+    private final PayloadConverters converters;
 
     private final boolean suspending;
 
-    ListenerMethod(
-            Object bean, Method method, List<HandlerMethodArgumentResolver> candidates, Set<Class<?>> providedTypes) {
+    ListenerMethod(Object bean, Method method, ArgumentPlanner planner, PayloadConverters converters) {
         super(bean, method);
         this.suspending = SuspendFunctions.isOne(method);
         if (suspending) {
             SuspendFunctions.requireCoroutines(method);
         }
         requireSingleResult();
-        MethodParameter[] parameters = getMethodParameters();
-        this.resolvers = new HandlerMethodArgumentResolver[parameters.length];
-        for (int i = 0; i < parameters.length; i++) {
-            if (isContinuation(i)) {
-                continue;
-            }
-            parameters[i].initParameterNameDiscovery(NAMES);
-            this.resolvers[i] = resolverOf(parameters[i], candidates, providedTypes);
-        }
+        List<MethodParameter> parameters = List.of(getMethodParameters());
+        parameters.forEach(parameter -> parameter.initParameterNameDiscovery(NAMES));
+        this.arguments = parameters.subList(0, parameters.size() - (suspending ? 1 : 0)).stream()
+                .map(planner::plan)
+                .toList();
+        this.positionOfElements = planner.positionOfElements(arguments);
+        this.furtherLists = arguments.stream()
+                .filter(argument ->
+                        planner.isBatch() && argument.container() != null && argument.position() != positionOfElements)
+                .toList();
+        this.kotlin = planner.kotlin();
+        this.converters = converters;
     }
 
-    private @Nullable HandlerMethodArgumentResolver resolverOf(
-            MethodParameter parameter, List<HandlerMethodArgumentResolver> candidates, Set<Class<?>> providedTypes) {
-        if (providedTypes.contains(parameter.getParameterType())) {
-            return null;
-        }
-        for (HandlerMethodArgumentResolver candidate : candidates) {
-            if (candidate.supportsParameter(parameter)) {
-                return candidate;
-            }
-        }
-        throw new IllegalStateException("Argument " + parameter.getParameterIndex() + " ("
-                + parameter.getParameterType().getName() + ") of " + getShortLogMessage()
-                + " cannot be resolved from a message; see @Payload, @Header, @Headers, @DestinationVariable");
+    /**
+     * The elements of a batch method's list of payloads or messages; null if it has only other lists.
+     *
+     * @throws IllegalArgumentException if it has no list
+     */
+    public @Nullable MethodParameter batchElement() {
+        Assert.isTrue(
+                positionOfElements >= 0 || !furtherLists.isEmpty(),
+                () -> "Batch listener " + getMethod() + " needs an argument of type List");
+        return positionOfElements < 0 ? null : arguments.get(positionOfElements).parameter();
+    }
+
+    List<ListenerArgument> furtherLists() {
+        return furtherLists;
+    }
+
+    boolean takesAllHeaders() {
+        return arguments.stream().anyMatch(ListenerArgument::takesAllHeaders);
+    }
+
+    /** Warns of each argument that cannot get what it asks for from such a listener on these subjects. */
+    public void checkArguments(ListenerKind kind, List<SubjectPattern> subjects) {
+        new ArgumentChecks(this, arguments, kind, subjects, converters).warn();
     }
 
     /** Whether the method returns a value, synchronously or asynchronously. */
@@ -96,8 +116,8 @@ public final class ListenerMethod extends InvocableHandlerMethod {
     /** What it reads from a message, and returns. */
     public MessageSignature signature() {
         ResolvableType result = result().payload();
-        return MessageSignatures.of(
-                this, Arrays.copyOf(resolvers, resolvers.length - (suspending ? 1 : 0)), hasResult() ? result : null);
+
+        return MessageSignatures.of(this, arguments, hasResult() ? result : null);
     }
 
     /** What it is declared to return. */
@@ -109,11 +129,6 @@ public final class ListenerMethod extends InvocableHandlerMethod {
         return suspending
                 ? SuspendFunctions.resultType(getMethod())
                 : ResolvableType.forMethodReturnType(getMethod(), getBeanType());
-    }
-
-    /** The last argument of a suspend function, which the compiler has added. */
-    private boolean isContinuation(int position) {
-        return suspending && position == getMethodParameters().length - 1;
     }
 
     /**
@@ -165,28 +180,56 @@ public final class ListenerMethod extends InvocableHandlerMethod {
 
     @Override
     protected @Nullable Object[] getMethodArgumentValues(Message<?> message, @Nullable Object... providedArgs) {
-        MethodParameter[] parameters = getMethodParameters();
-        @Nullable Object[] arguments = new Object[parameters.length];
-        for (int i = 0; i < parameters.length; i++) {
-            if (isContinuation(i)) {
-                continue;
-            }
-            HandlerMethodArgumentResolver resolver = resolvers[i];
+        @Nullable Object[] values = new Object[getMethodParameters().length];
+        for (int i = 0; i < arguments.size(); i++) {
             try {
-                arguments[i] = resolver == null
-                        ? providedArgument(parameters[i], providedArgs)
-                        : resolve(resolver, parameters[i], message);
+                values[i] = valueOf(arguments.get(i), message, providedArgs);
             } catch (RuntimeException e) {
                 throw SchemaWait.markIncoming(e);
             }
         }
-        return arguments;
+        return values;
+    }
+
+    private @Nullable Object valueOf(ListenerArgument argument, Message<?> message, @Nullable Object[] providedArgs) {
+        HandlerMethodArgumentResolver resolver = argument.resolver();
+        ArgumentContainer container = argument.container();
+        if (container != null && message instanceof BatchMessage batch) {
+            return container.create(batch.valuesOf(argument), batch);
+        }
+        if (resolver == null || argument.position() == positionOfElements) {
+            return providedArgument(getMethodParameters()[argument.position()], providedArgs);
+        }
+        Object value = resolve(resolver, argument.parameter(), message);
+        return container == null ? value : container.create(value == null ? List.of() : List.of(value), message);
+    }
+
+    /** What one message adds to a list of a batch method; whatever goes wrong concerns only this message. */
+    @Nullable
+    Object resolveElement(ListenerArgument list, Message<?> message) {
+        try {
+            return resolve(Objects.requireNonNull(list.resolver()), list.parameter(), message);
+        } catch (InvalidMessageException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new InvalidMessageException(describe(list.parameter(), message) + ": " + e.getMessage(), e);
+        }
     }
 
     /** Invoking a suspend function returns a {@code Mono} that runs it. */
     @Override
     protected @Nullable Object doInvoke(@Nullable Object... args) throws Exception {
-        return suspending ? SuspendFunctions.invoke(getMethod(), getBean(), args) : super.doInvoke(args);
+        return suspending ? SuspendFunctions.invoke(getMethod(), getBean(), args) : call(args);
+    }
+
+    private @Nullable Object call(@Nullable Object[] values) throws Exception {
+        if (kotlin != null) {
+            if (kotlin.needsDefaults(values)) {
+                return kotlin.callWithDefaults(getBean(), values);
+            }
+            kotlin.unbox(values);
+        }
+        return super.doInvoke(values);
     }
 
     private @Nullable Object resolve(

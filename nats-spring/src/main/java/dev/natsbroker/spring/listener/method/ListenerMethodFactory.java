@@ -9,6 +9,7 @@ import java.util.Set;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.HeadersMethodArgumentResolver;
@@ -24,6 +25,8 @@ import org.springframework.validation.annotation.ValidationAnnotationUtils;
 @API(status = API.Status.INTERNAL)
 public final class ListenerMethodFactory {
     private final List<HandlerMethodArgumentResolver> resolvers;
+    private final List<HandlerMethodArgumentResolver> custom;
+    private final PayloadConverters converters;
     private final boolean validates;
 
     /**
@@ -42,15 +45,18 @@ public final class ListenerMethodFactory {
             List<? extends HandlerMethodArgumentResolver> first,
             @Nullable ConfigurableBeanFactory beanFactory) {
         PayloadMessageConverter converter = new PayloadMessageConverter(converters);
-        List<HandlerMethodArgumentResolver> all = new ArrayList<>(first);
-        all.add(new ArgumentResolvers.OfHeader(conversion, beanFactory));
+        List<HandlerMethodArgumentResolver> all = new ArrayList<>();
+        ConversionService ofArguments = new ArgumentConversion(conversion);
+        all.add(new ArgumentResolvers.OfHeader(ofArguments, beanFactory));
         all.add(new HeadersMethodArgumentResolver());
-        all.add(new DestinationVariableMethodArgumentResolver(conversion));
+        all.add(new DestinationVariableMethodArgumentResolver(ofArguments));
         all.add(new ArgumentResolvers.OfNative());
         all.add(new ArgumentResolvers.OfSender());
         all.add(new ArgumentResolvers.OfMessage(converter));
         all.add(new ArgumentResolvers.OfPayload(converter, validator));
         this.resolvers = List.copyOf(all);
+        this.custom = List.copyOf(first);
+        this.converters = converters;
         this.validates = validator != null;
     }
 
@@ -66,7 +72,9 @@ public final class ListenerMethodFactory {
             throw new IllegalStateException("Method " + method + " has @Valid arguments, but there is no validator;"
                     + " add a Bean Validation provider such as Hibernate Validator, or a bean of type Validator");
         }
-        return new ListenerMethod(bean, method, resolvers, Set.of(providedTypes));
+        KotlinFunction kotlin = KotlinFunctions.find(BridgeMethodResolver.findBridgedMethod(method));
+        return new ListenerMethod(
+                bean, method, new ArgumentPlanner(custom, resolvers, Set.of(providedTypes), kotlin), converters);
     }
 
     private static boolean asksForValidation(Method method) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.result.ResultType;
+import dev.natsbroker.spring.support.converter.ValueClass;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -20,6 +21,7 @@ import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Registers runtime hints for methods that receive or send messages: the method itself, and its payload and return types, which converters
@@ -45,6 +47,7 @@ public final class ListenerReflectiveProcessor implements ReflectiveProcessor {
                     .forEach(listener -> bindings.registerReflectionHints(hints, listener.getClass("payloadType")));
         } else if (element instanceof Method method) {
             hints.registerMethod(method, ExecutableMode.INVOKE);
+            registerKotlin(hints, method);
             for (Parameter parameter : method.getParameters()) {
                 if (isPayload(parameter)) {
                     register(hints, MethodParameter.forParameter(parameter));
@@ -67,6 +70,21 @@ public final class ListenerReflectiveProcessor implements ReflectiveProcessor {
             bindings.registerReflectionHints(hints, payload.resolveGenerics(Object.class));
         }
         ResultType.registerHints(hints);
+    }
+
+    private void registerKotlin(ReflectionHints hints, Method method) {
+        KotlinFunction function = KotlinFunctions.find(method);
+        if (function == null) {
+            return;
+        }
+        ReflectionUtils.doWithMethods(
+                method.getDeclaringClass(),
+                withDefaults -> hints.registerMethod(withDefaults, ExecutableMode.INVOKE),
+                other -> other.getName().equals(method.getName() + "$default"));
+        for (ValueClass valueClass : function.valueClasses()) {
+            valueClass.registerHints(hints);
+            bindings.registerReflectionHints(hints, valueClass.type());
+        }
     }
 
     private static boolean isPayload(Parameter parameter) {

@@ -20,22 +20,19 @@ final class MessageSignatures {
     private MessageSignatures() {}
 
     /**
-     * @param resolvers by position, without a coroutine's continuation; null where the container provides the argument
      * @param result without its asynchronous wrapper; null for none
      */
     static MessageSignature of(
-            ListenerMethod method,
-            @Nullable HandlerMethodArgumentResolver[] resolvers,
-            @Nullable ResolvableType result) {
+            ListenerMethod method, List<ListenerArgument> arguments, @Nullable ResolvableType result) {
         ResolvableType payload = null;
         List<HeaderArgument> headers = new ArrayList<>();
-        for (int i = 0; i < resolvers.length; i++) {
-            MethodParameter parameter = method.getMethodParameters()[i];
+        for (ListenerArgument argument : arguments) {
+            MethodParameter parameter = argument.parameter();
             Header header = parameter.getParameterAnnotation(Header.class);
             if (header != null) {
                 headers.add(headerOf(header, parameter));
             } else if (payload == null) {
-                payload = payloadOf(ResolvableType.forMethodParameter(parameter), resolvers[i]);
+                payload = payloadOf(ResolvableType.forMethodParameter(parameter), argument.resolver());
             }
         }
         return new MessageSignature(unwrap(payload, method), List.copyOf(headers), unwrap(result, method));
@@ -52,9 +49,8 @@ final class MessageSignatures {
     private static @Nullable ResolvableType payloadOf(
             ResolvableType argument, @Nullable HandlerMethodArgumentResolver resolver) {
         if (resolver == null) {
-            // Of the provided arguments, a batch and a bucket's entry hold payloads.
-            ResolvableType element = argument.getGeneric(0);
-            return argument.hasGenerics() && element.resolve() != io.nats.client.Message.class ? element : null;
+            // Of the provided arguments, a bucket's entry holds a payload.
+            return argument.hasGenerics() ? argument.getGeneric(0) : null;
         }
         return resolver instanceof ArgumentResolvers.OfPayload || resolver instanceof ArgumentResolvers.OfMessage
                 ? argument

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.support.SubjectMatcher;
+import dev.natsbroker.spring.support.converter.ValueClass;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +162,7 @@ public final class SubjectPattern {
         String[] tokens = pattern.split("\\.", -1);
         positions.forEach((name, position) -> {
             Object value = values.get(name);
-            String token = value == null ? "" : value.toString();
+            String token = value == null ? "" : ValueClass.textOf(value);
             boolean rest = tail && position == tokens.length - 1;
             require(!token.isEmpty(), pattern, "there is no value for placeholder '" + name + "'");
             require(

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.method;
 
 import java.lang.reflect.Method;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.CoroutinesUtils;
 import org.springframework.core.KotlinDetector;
@@ -11,26 +12,30 @@ import org.springframework.util.ClassUtils;
 /**
  * Supports Kotlin suspend functions through Spring's coroutine support. They compile to methods that return {@code Object} and have a last
  * parameter of type {@code Continuation<? super T>}, where T is the declared return type.
+ *
+ * @hidden
  */
-final class SuspendFunctions {
+@API(status = API.Status.INTERNAL)
+public final class SuspendFunctions {
     private static final boolean COROUTINES =
             ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", SuspendFunctions.class.getClassLoader())
                     && KotlinDetector.isKotlinReflectPresent();
 
     private SuspendFunctions() {}
 
-    static boolean isOne(Method method) {
+    /** Whether the method is a suspend function. */
+    public static boolean isOne(Method method) {
         return KotlinDetector.isSuspendingFunction(method);
     }
 
     /** The return type declared in the Kotlin source. */
-    static ResolvableType resultType(Method method) {
+    public static ResolvableType resultType(Method method) {
         return ResolvableType.forMethodParameter(method, method.getParameterCount() - 1)
                 .getGeneric(0);
     }
 
     /** Whether the type is an actual value, rather than {@code Unit} or {@code Nothing}. */
-    static boolean isValue(ResolvableType type) {
+    public static boolean isValue(ResolvableType type) {
         Class<?> result = type.resolve(Object.class);
         return result != Void.class && !result.getName().equals("kotlin.Unit");
     }
@@ -41,7 +46,7 @@ final class SuspendFunctions {
     }
 
     /** Fails at startup, rather than on the first message, if a required library is missing. */
-    static void requireCoroutines(Method method) {
+    public static void requireCoroutines(Method method) {
         Assert.state(
                 COROUTINES,
                 () -> "Suspend function " + method + " needs org.jetbrains.kotlinx:kotlinx-coroutines-reactor"

@@ -77,7 +77,7 @@ public final class HeaderTexts {
     /** The same for a header that is declared as one to send, so that any object stands for its {@code toString()}. */
     public static String[] ofDeclared(String name, Object value) {
         return valuesOf(value).stream()
-                .map(each -> each instanceof byte[] bytes ? ofBytes(name, bytes) : String.valueOf(each))
+                .map(each -> each instanceof byte[] bytes ? ofBytes(name, bytes) : ValueClass.textOf(each))
                 .toArray(String[]::new);
     }
 
@@ -97,6 +97,9 @@ public final class HeaderTexts {
     public static @Nullable String textOf(@Nullable Object value) {
         if (value instanceof Enum<?> constant) {
             return constant.name();
+        }
+        if (value != null && ValueClass.of(value.getClass()) != null) {
+            return ValueClass.textOf(value);
         }
         if (value instanceof Date date) {
             return Instant.ofEpochMilli(date.getTime()).toString();

@@ -2,6 +2,8 @@ package dev.natsbroker.spring.support.converter;
 
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ClassUtils;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -12,10 +14,28 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JacksonConverter implements PayloadConverter {
     private final JsonMapper mapper;
+    private final boolean knowsKotlin;
 
     /** Creates a converter that reads and writes with {@code mapper}. */
     public JacksonConverter(JsonMapper mapper) {
         this.mapper = mapper;
+        this.knowsKotlin = KotlinDetector.isKotlinPresent()
+                && mapper.registeredModules().stream()
+                        .anyMatch(module -> module.getClass().getSimpleName().equals("KotlinModule"));
+    }
+
+    /** Whether this is a Kotlin class whose constructor the mapper cannot call, or would call without its default values. */
+    boolean lacksKotlinModuleFor(Class<?> type) {
+        return !knowsKotlin
+                && KotlinDetector.isKotlinType(type)
+                && !type.isEnum()
+                && ValueClass.of(type) == null
+                && !ClassUtils.hasConstructor(type);
+    }
+
+    /** Without its module for Kotlin, Jackson takes a value class for a bean that it cannot create. */
+    private @Nullable ValueClass unknownValueClass(Type type) {
+        return knowsKotlin ? null : ValueClass.of(type);
     }
 
     @Override
@@ -35,8 +55,9 @@ public final class JacksonConverter implements PayloadConverter {
 
     @Override
     public byte[] write(Object value) {
+        ValueClass valueClass = unknownValueClass(value.getClass());
         try {
-            return mapper.writeValueAsBytes(value);
+            return mapper.writeValueAsBytes(valueClass == null ? value : valueClass.unbox(value));
         } catch (JacksonException e) {
             throw new PayloadConversionException(
                     "Value of type " + value.getClass().getName() + " cannot be written as JSON: "
@@ -47,6 +68,13 @@ public final class JacksonConverter implements PayloadConverter {
 
     @Override
     public Object read(byte[] payload, Type type) {
+        ValueClass valueClass = unknownValueClass(type);
+        return valueClass == null
+                ? readJson(payload, type)
+                : valueClass.boxPayload(read(payload, valueClass.underlyingType()));
+    }
+
+    private Object readJson(byte[] payload, Type type) {
         Object value;
         try {
             value = mapper.readValue(payload, mapper.constructType(type));

@@ -5,7 +5,9 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
 
 /**
  * An application's ordered payload converters; the first one that supports a conversion is used. Byte arrays and strings pass through;
@@ -141,11 +143,7 @@ public final class PayloadConverters {
      */
     @SuppressWarnings("unchecked")
     public <T> T read(Payload payload, Type type) {
-        PayloadConverter reader = readerOf(payload, type);
-        if (reader != null) {
-            return (T) reader.fromPayload(payload, type);
-        }
-        Object value = beans.read(payload, type);
+        Object value = readIfSupported(payload, type);
         if (value == null) {
             throw noConverter("No converter reads " + type.getTypeName() + " from a payload with content type "
                     + payload.contentType());
@@ -157,7 +155,25 @@ public final class PayloadConverters {
     @Nullable
     Object readIfSupported(Payload payload, Type type) {
         PayloadConverter reader = readerOf(payload, type);
+        ValueClass valueClass = ValueClass.of(type);
+        if (valueClass != null
+                && (reader == null || (reader instanceof JacksonConverter && valueClass.isBareIn(payload)))) {
+            Object value = readIfSupported(payload, valueClass.underlyingType());
+            return value == null ? null : valueClass.boxPayload(value);
+        }
         return reader == null ? beans.read(payload, type) : reader.fromPayload(payload, type);
+    }
+
+    /**
+     * Whether this is a Kotlin class that Jackson reads without its module for Kotlin.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public boolean lacksKotlinModuleFor(Class<?> type) {
+        return KotlinDetector.isKotlinType(type)
+                && writerOf(type) instanceof JacksonConverter json
+                && json.lacksKotlinModuleFor(type);
     }
 
     private @Nullable PayloadConverter readerOf(Payload payload, Type type) {

@@ -24,6 +24,12 @@ public final class Tombstones {
         return headers != null && isOne(headers);
     }
 
+    /** Whether the empty payload of this message stands for null, and not for an empty text, which has a content type. */
+    public static boolean standsForNull(Message message) {
+        Headers headers = message.getHeaders();
+        return headers == null || !headers.containsKey("Content-Type") || haveNoValue(headers);
+    }
+
     /** Whether the headers are those of a tombstone, or of the reply of a listener that has returned null. */
     static boolean haveNoValue(@Nullable Headers headers) {
         return headers != null && (isOne(headers) || headers.containsKey(NO_VALUE));

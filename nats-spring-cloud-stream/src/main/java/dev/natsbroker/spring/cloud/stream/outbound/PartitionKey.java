@@ -2,6 +2,7 @@ package dev.natsbroker.spring.cloud.stream.outbound;
 
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.converter.ValueClass;
 import io.nats.client.impl.Headers;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +27,7 @@ final class PartitionKey {
     void addTo(Headers sent, Message<?> message) {
         Object key = header == null ? null : message.getHeaders().get(header);
         if (key instanceof Comparable<?> && !CopiedHeaders.haveOwnKey(message.getHeaders())) {
-            sent.put(MessageKeys.WIRE_HEADER, MessageKeys.encodeOrHash(key.toString()));
+            sent.put(MessageKeys.WIRE_HEADER, MessageKeys.encodeOrHash(ValueClass.textOf(key)));
         }
     }
 }
