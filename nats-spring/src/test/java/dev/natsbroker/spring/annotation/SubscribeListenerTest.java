@@ -223,7 +223,7 @@ class SubscribeListenerTest {
         assertThat(text(reply)).isEqualTo("{\"id\":\"o\",\"total\":1}");
         assertThat(reply.getHeaders().getFirst("Version")).isEqualTo("3");
         assertThat(reply.getHeaders().getFirst("Content-Type")).isEqualTo("application/json");
-        assertThat(reply.getHeaders().keySet()).containsExactlyInAnyOrder("Version", "Content-Type");
+        assertThat(reply.getHeaders().keySet()).containsExactlyInAnyOrder("Version", "Content-Type", "Payload-Class");
         assertThat(ask("reply.mono", "m")).isEqualTo("{\"id\":\"m\",\"total\":2}");
         // and
         CompletableFuture<io.nats.client.Message> pending =

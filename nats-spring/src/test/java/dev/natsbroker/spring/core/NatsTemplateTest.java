@@ -114,7 +114,8 @@ class NatsTemplateTest {
 
         // then
         Message message = received.nextMessage(LIMIT);
-        assertThat(message.getHeaders().keySet()).containsExactlyInAnyOrder("Attempt", "Tags", "Content-Type");
+        assertThat(message.getHeaders().keySet())
+                .containsExactlyInAnyOrder("Attempt", "Tags", "Content-Type", "Payload-Class");
         assertThat(message.getHeaders().get("Tags")).containsExactly("x", "y");
         assertThat(message.getData()).asString().contains("\"id\":\"b\"");
     }
