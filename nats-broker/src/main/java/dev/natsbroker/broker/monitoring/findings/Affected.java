@@ -57,7 +57,7 @@ public record Affected(
     }
 
     Finding finding(FindingSeverity severity, FindingKind kind, String what) {
-        return new Finding(kind, severity, this, label + ' ' + what, "", "", null, null);
+        return new Finding(kind, severity, this, label + ' ' + what, "", "", null, null, null);
     }
 
     Finding unchecked(String what) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param cause what is known about it
  * @param remedy what to do
  * @param since when it began; null if its source does not know
+ * @param last when it last occurred; null if it is a state, and no event
  * @param partitions null unless it is about a partitioned stream
  */
 public record Finding(
@@ -21,29 +22,34 @@ public record Finding(
         String cause,
         String remedy,
         @Nullable Instant since,
+        @Nullable Instant last,
         @Nullable AffectedPartitions partitions) {
 
     static final Comparator<Finding> ORDER =
             Comparator.comparing(Finding::severity).thenComparing(Finding::kind).thenComparing(Finding::title);
 
     Finding because(String newCause) {
-        return new Finding(kind, severity, about, title, newCause, remedy, since, partitions);
+        return new Finding(kind, severity, about, title, newCause, remedy, since, last, partitions);
     }
 
     Finding remedy(String newRemedy) {
-        return new Finding(kind, severity, about, title, cause, newRemedy, since, partitions);
+        return new Finding(kind, severity, about, title, cause, newRemedy, since, last, partitions);
     }
 
     Finding since(@Nullable Instant start) {
-        return new Finding(kind, severity, about, title, cause, remedy, start, partitions);
+        return new Finding(kind, severity, about, title, cause, remedy, start, last, partitions);
+    }
+
+    Finding last(@Nullable Instant occurrence) {
+        return new Finding(kind, severity, about, title, cause, remedy, since, occurrence, partitions);
     }
 
     Finding in(AffectedPartitions affected) {
-        return new Finding(kind, severity, about, title, cause, remedy, since, affected);
+        return new Finding(kind, severity, about, title, cause, remedy, since, last, affected);
     }
 
     Finding titled(String newTitle) {
-        return new Finding(kind, severity, about, newTitle, cause, remedy, since, partitions);
+        return new Finding(kind, severity, about, newTitle, cause, remedy, since, last, partitions);
     }
 
     /** Whether it is about this stream, or about a partition of it. */

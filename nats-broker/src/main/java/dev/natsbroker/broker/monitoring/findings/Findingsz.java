@@ -93,7 +93,8 @@ public final class Findingsz {
                 .with("cause", finding.cause())
                 .with("remedy", finding.remedy())
                 .with("can_be_silenced", Silences.canSilence(finding))
-                .with("since", finding.since());
+                .with("since", finding.since())
+                .with("last", finding.last());
     }
 
     /** Where names of streams are unique. */

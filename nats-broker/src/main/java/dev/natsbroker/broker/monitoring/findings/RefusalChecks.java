@@ -130,6 +130,7 @@ record RefusalChecks(Inspection inspection) {
                         + last.text()
                         + '.')
                 .remedy(last.cause().remedy())
+                .last(latest.lastAt())
                 .since(recent.stream()
                         .map(RecentRefusals::firstAt)
                         .min(Comparator.naturalOrder())
