@@ -91,6 +91,7 @@ final class PackageTable {
         row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime", "text");
         row("s2");
         row("disk");
+        row("vitals", "disk", "runtime");
         row("replication");
         row(
                 "replication.network",
@@ -484,6 +485,7 @@ final class PackageTable {
         return user.equals(used)
                 || readsOption
                 || used.equals("refusal") // every part counts what it refuses
+                || used.equals("vitals") // and reports or reads vital signs
                 || row.contains(used)
                 || (mayUseEngine && used.startsWith(ENGINE + "."));
     }

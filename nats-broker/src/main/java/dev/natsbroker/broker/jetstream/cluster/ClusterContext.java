@@ -22,6 +22,7 @@ import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.vitals.SyncTimes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +63,11 @@ record ClusterContext(
     String name() {
         ServerRecord self = catalog.servers().get(self());
         return self == null ? "" : self.profile().cluster();
+    }
+
+    /** Those of this server; {@link LivePeers#vitalsOf} has those of the others. */
+    SyncTimes syncs() {
+        return engine.diskVitals().syncs();
     }
 
     ServerNames server() {

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.PeerReleases;
+import dev.natsbroker.broker.jetstream.peer.PeerVitals;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -26,6 +27,7 @@ import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
+import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -109,6 +111,11 @@ public final class ClusterNode {
     /** This server as a cluster member; null until it has joined. */
     public @Nullable ClusterMember member() {
         return member;
+    }
+
+    /** The vital signs that a server, which may be this one, has last reported. Thread-safe. */
+    public PeerVitals vitalsOf(String server) {
+        return livePeers.vitalsOf(server);
     }
 
     /** Whether the store belongs to a cluster. Thread-safe. */
@@ -270,7 +277,8 @@ public final class ClusterNode {
                 recoveryStatus(),
                 ReleaseNumber.OWN.number(),
                 new HaAssets(engine.options().limits().maxHaAssets(), replicatedConsumers),
-                setup.server().id());
+                setup.server().id(),
+                vitals());
         livePeers.heard(self, own);
         if (member != null) {
             member.noteLeaders();
@@ -279,6 +287,12 @@ public final class ClusterNode {
         if (own.bootstrapRecord() != null || !around.awaitsHub()) {
             parts.network().broadcast(Heartbeat.TOPIC, Codec.encode(own));
         }
+    }
+
+    private PeerVitals vitals() {
+        DiskVitals disk = engine.diskVitals();
+        return new PeerVitals(
+                disk.syncs().recent().toMillis(), disk.syncs().isSlow(), disk.writeError() != null, false);
     }
 
     private RecoveryStatus recoveryStatus() {

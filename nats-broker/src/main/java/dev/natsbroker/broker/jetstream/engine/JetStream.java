@@ -25,6 +25,7 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,6 +55,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private volatile StoreSizes sizes;
     private final StorageUsage usage;
     private final StorageWatch storageWatch;
+    private final DiskVitals diskVitals;
     private final MessageHeap heap;
     private final StoreRoot root;
     private final List<LaneResources> lanes;
@@ -69,7 +71,14 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private volatile boolean isClustered;
 
     /** @param plainDisk the disk below the encryption, if there is any */
-    private JetStream(JetStreamSetup setup, Disk plainDisk, StoreRoot root, StoreSizes sizes, MessageHeap heap) {
+    private JetStream(
+            JetStreamSetup setup,
+            Disk plainDisk,
+            StoreRoot root,
+            StoreSizes sizes,
+            MessageHeap heap,
+            DiskVitals diskVitals) {
+        this.diskVitals = diskVitals;
         this.heap = heap;
         this.setup = setup;
         this.options = setup.options();
@@ -108,21 +117,27 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
      * @throws IOException if the store cannot be used, with a message for the operator; nothing has changed then
      */
     public static JetStream start(JetStreamSetup setup) throws IOException {
+        return start(setup, new DiskVitals(setup.clock()::nanoTime));
+    }
+
+    /** Like {@link #start(JetStreamSetup)}, for a disk that does not work in the time of the broker's clock. */
+    public static JetStream start(JetStreamSetup setup, DiskVitals vitals) throws IOException {
         try {
-            return open(setup);
+            return open(setup, vitals);
         } catch (IOException e) {
             throw StoreProblems.explain(e, setup.options().dataDirectory());
         }
     }
 
-    private static JetStream open(JetStreamSetup setup) throws IOException {
+    private static JetStream open(JetStreamSetup setup, DiskVitals vitals) throws IOException {
         StoreRoot root = StoreRoot.open(setup.disk(), setup.options().dataDirectory());
         StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess(setup.laneFactory().memory().budget());
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);
         StartReport.print(setup.log(), setup.options(), sizes, root.path(), opened.cipher());
         sizes.warnIfBeyond(heap, setup.log());
-        JetStream jetStream = new JetStream(setup.withDisk(opened.disk()), setup.disk(), root, sizes, heap);
+        JetStream jetStream =
+                new JetStream(setup.withDisk(vitals.watch(opened.disk())), setup.disk(), root, sizes, heap, vitals);
         try {
             jetStream.recover();
         } catch (IOException | RuntimeException e) {
@@ -241,6 +256,11 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                         setup.control());
         disabling = done;
         return done;
+    }
+
+    /** How long syncs take, and whether the store can be written. */
+    public DiskVitals diskVitals() {
+        return diskVitals;
     }
 
     /** How full the storage is, and when it will be. */

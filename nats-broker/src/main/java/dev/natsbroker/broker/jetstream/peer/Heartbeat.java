@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param release its {@link ReleaseNumber}, which is taken from the profile if it sends none
  * @param haAssets its limit of replicated streams and consumers, and the consumers that it knows
  * @param run its server id, which is new at each start; empty before version 0.5.0
+ * @param vitals the state of its disk and its clock
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -37,7 +38,8 @@ public record Heartbeat(
         RecoveryStatus recovery,
         int release,
         HaAssets haAssets,
-        String run) {
+        String run,
+        PeerVitals vitals) {
 
     /** The topic on which heartbeats are broadcast. */
     public static final String TOPIC = "heartbeat";
@@ -61,6 +63,7 @@ public record Heartbeat(
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);
         haAssets = Objects.requireNonNullElse(haAssets, HaAssets.NONE);
         run = Objects.requireNonNullElse(run, "");
+        vitals = Objects.requireNonNullElse(vitals, PeerVitals.UNKNOWN);
         release = release == 0 ? ReleaseNumber.of(profile).number() : release;
     }
 

@@ -87,6 +87,12 @@ public final class LivePeers {
         return heard == null ? null : heard.heartbeat;
     }
 
+    /** The vital signs that a server has last reported. */
+    public PeerVitals vitalsOf(String server) {
+        Heard heard = servers.get(server);
+        return heard == null ? PeerVitals.UNKNOWN : heard.heartbeat.vitals();
+    }
+
     /** The server that serves a group, or null. */
     public @Nullable String leaderOf(long group) {
         String leader = null;

@@ -35,6 +35,7 @@ import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public final class JetStreamService implements JetStreamView, Service {
         JetStreamSetup setup;
         try {
             setup = setupOf(server, defaultStore);
-            this.engine = JetStream.start(setup);
+            this.engine = JetStream.start(setup, new DiskVitals(environment.machine()::nanoTime));
         } catch (IOException | RuntimeException e) {
             defaultStore.close();
             throw e;

@@ -39,6 +39,11 @@ public class Machine {
         return electionTimeout == null ? configured : electionTimeout;
     }
 
+    /** The monotonic time in which the disk works, whichever clock the broker has. */
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
     /** Starts the event loops. */
     public Network network(EngineOptions engine, BrokerClock clock, RandomGenerator random) {
         int count = engine.eventLoops() > 0

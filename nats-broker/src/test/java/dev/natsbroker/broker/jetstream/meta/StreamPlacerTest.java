@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.HaAssets;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.PeerVitals;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
@@ -53,7 +54,8 @@ class StreamPlacerTest {
                         RecoveryStatus.NONE,
                         ReleaseNumber.OWN.number(),
                         HaAssets.NONE,
-                        ""));
+                        "",
+                        PeerVitals.UNKNOWN));
     }
 
     private Rebalance plan(@Nullable String uniqueTag) {

@@ -61,7 +61,8 @@ class BootstrapTest {
                 RecoveryStatus.NONE,
                 ReleaseNumber.OWN.number(),
                 HaAssets.NONE,
-                "");
+                "",
+                PeerVitals.UNKNOWN);
     }
 
     private static final class Clock implements ClusterClock {

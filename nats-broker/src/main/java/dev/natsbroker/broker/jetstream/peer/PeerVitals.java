@@ -1,0 +1,19 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+/**
+ * The vital signs that a server sends with its heartbeat.
+ *
+ * @param syncMillis the longest of its recent syncs, including one that still runs
+ * @param isDiskSlow whether its syncs have been slow for some time
+ * @param isDiskFailing whether it cannot write
+ * @param isClockWrong whether its clock differs from those of a majority
+ */
+public record PeerVitals(long syncMillis, boolean isDiskSlow, boolean isDiskFailing, boolean isClockWrong) {
+    /** Those of a server before version 0.6.0, or of one that was not heard. */
+    public static final PeerVitals UNKNOWN = new PeerVitals(0, false, false, false);
+
+    /** Whether another server should lead in its place. */
+    public boolean isImpaired() {
+        return isDiskSlow || isDiskFailing || isClockWrong;
+    }
+}
