@@ -9,6 +9,8 @@ import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.object.ObjectStoreOperations;
 import dev.natsbroker.spring.reactive.ReactiveJetStreamOperations;
+import dev.natsbroker.spring.topology.ConsumerDeclaration;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.InitializingBean;
@@ -96,6 +99,22 @@ class EarlyUseTest {
                         "nats.jetstream.publish-timeout=1s",
                         "nats.jetstream." + property)
                 .run(context -> assertThat(context).getFailure().hasCauseInstanceOf(NatsException.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NARROW, NARROW.other, true", "WIDE, WIDE.>, false"})
+    void shouldCreateAnInterestStreamOnlyIfItsConsumersKeepEverySubject(String name, String filter, boolean fails) {
+        ConsumerConfiguration audit = ConsumerConfiguration.builder()
+                .durable("audit")
+                .filterSubject(filter)
+                .build();
+
+        initializing(beans -> beans.getBean(JetStreamOperations.class).publish(name + ".seed", "a"))
+                .withBean(ConsumerDeclaration.class, () -> new ConsumerDeclaration(name, audit))
+                .withPropertyValues(
+                        "nats.jetstream.streams." + name + ".subjects=" + name + ".*",
+                        "nats.jetstream.streams." + name + ".retention=interest")
+                .run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(fails));
     }
 
     static class ReactiveSeeder {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
@@ -24,11 +25,24 @@ final class MissingResources {
                 .toList();
     }
 
-    /** Without a consumer, an interest stream would confirm a message and drop it. */
+    /** Without a consumer for its subject, an interest stream would confirm a message and drop it. */
     private boolean keepsMessages(StreamConfiguration stream) {
+        String name = String.valueOf(stream.getName());
+        List<String> subjects = stream.getSubjects().isEmpty() ? List.of(name) : stream.getSubjects();
         return stream.getRetentionPolicy() != RetentionPolicy.Interest
-                || topology.consumers().stream()
-                        .anyMatch(consumer -> consumer.stream().equals(stream.getName()));
+                || subjects.stream().allMatch(subject -> hasConsumer(name, subject));
+    }
+
+    private boolean hasConsumer(String stream, String subject) {
+        return topology.consumers().stream()
+                .anyMatch(consumer -> consumer.stream().equals(stream) && takes(consumer, subject));
+    }
+
+    private static boolean takes(ConsumerDeclaration consumer, String subject) {
+        List<String> filters = consumer.configuration().getFilterSubjects();
+        return filters == null
+                || filters.isEmpty()
+                || filters.stream().anyMatch(filter -> SubjectMatcher.covers(filter, subject));
     }
 
     private boolean exists(String stream) {
