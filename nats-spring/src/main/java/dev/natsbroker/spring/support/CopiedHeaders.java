@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.support;
 
+import dev.natsbroker.spring.support.converter.HeaderTexts;
 import dev.natsbroker.spring.support.converter.ValueClass;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class CopiedHeaders {
     private static final String LOCAL_PREFIX = "nats_";
     private static final String MARK_PREFIX = LOCAL_PREFIX + "received_";
+    private static final String BUCKET = LOCAL_PREFIX + "bucket";
+    private static final String KEY_IN_BUCKET = LOCAL_PREFIX + "key";
     private static final WeakIdentitySet RECEIVED = new WeakIdentitySet();
 
     private CopiedHeaders() {}
@@ -103,6 +106,9 @@ public final class CopiedHeaders {
         Object key = keyIn(headers);
         if (key != null && !isReplaced(MessageKeys.WIRE_HEADER, headers)) {
             action.accept(MessageKeys.WIRE_HEADER, MessageKeys.encode(textOf(key)));
+        }
+        if (headers.containsKey(KEY_IN_BUCKET) && !headers.containsKey(BUCKET)) {
+            HeaderTexts.warnOfKeyInBucket(KEY_IN_BUCKET);
         }
     }
 

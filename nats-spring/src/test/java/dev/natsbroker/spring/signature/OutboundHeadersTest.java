@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.Wait;
+import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.NUID;
@@ -58,6 +59,13 @@ class OutboundHeadersTest {
     @MethodSource("values")
     void shouldSendAsText(Object value, List<String> texts) throws Exception {
         assertThat(sent("any", value).get("any")).isEqualTo(texts);
+    }
+
+    @Test
+    void shouldWarnOfABucketsKeyInPlaceOfTheMessages() throws Exception {
+        sent(NatsHeaders.KEY, "ann");
+
+        assertThat(log.lines()).anyMatch(line -> line.contains("Set NatsHeaders.MESSAGE_KEY"));
     }
 
     @Test

@@ -135,6 +135,15 @@ public final class HeaderTexts {
         }
     }
 
+    /** Warns once of the header whose constant is named like the one that sets a record's key in spring-kafka. */
+    public static void warnOfKeyInBucket(String name) {
+        if (isFirstWarning(name)) {
+            log.warn(
+                    "Header '{}' is not sent: NatsHeaders.KEY is the key in a bucket. Set NatsHeaders.MESSAGE_KEY",
+                    name);
+        }
+    }
+
     private static boolean isFirstWarning(String name) {
         if (WARNED.size() >= WARNINGS_KEPT) {
             WARNED.clear();
