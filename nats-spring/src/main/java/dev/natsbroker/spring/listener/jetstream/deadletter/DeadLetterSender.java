@@ -80,7 +80,8 @@ public final class DeadLetterSender {
             throw new JetStreamException(
                     "Dead letter subject '" + template + "' of listener '" + listener + "' is among the subjects "
                             + received + " that it receives from stream '" + name
-                            + "': use a subject outside, or filter subjects for the listener",
+                            + "': use a subject outside, or filter subjects for the listener."
+                            + " A listener of dead letters turns the default subject off with deadLetter = \"none\"",
                     0,
                     null);
         }
