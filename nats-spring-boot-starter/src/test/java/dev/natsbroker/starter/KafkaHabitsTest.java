@@ -1,6 +1,8 @@
 package dev.natsbroker.starter;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.natsbroker.spring.annotation.JetStreamHandler;
 import dev.natsbroker.spring.annotation.JetStreamListener;
@@ -10,6 +12,7 @@ import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +95,12 @@ class KafkaHabitsTest {
         @SendTo("habits.classes")
         Message<Refunded> refund(Message<Paid> paid) {
             return MessageBuilder.createMessage(new Refunded(paid.getPayload().cents()), paid.getHeaders());
+        }
+
+        @JetStreamListener(stream = "HABITS", consumer = "relay", subjects = "habits.relay")
+        @SendTo("habits.classes")
+        Message<String> relay(Message<String> json) {
+            return MessageBuilder.createMessage(json.getPayload().replace("cents\":-", "debt\":"), json.getHeaders());
         }
 
         @JetStreamListener(stream = "HABITS", consumer = "dead", subjects = "habits.dead")
@@ -187,6 +196,33 @@ class KafkaHabitsTest {
         jetStream.publish("habits.refunds", new Paid(7));
 
         assertThat(awaitCalls(1)).containsExactly(new Refunded(7));
+    }
+
+    @Test
+    void shouldKeepACopiedClassOnlyForAnUnchangedText() {
+        jetStream.publish("habits.relay", new Paid(7));
+        jetStream.publish("habits.relay", new Paid(-7));
+
+        assertThat(awaitCalls(2)).startsWith(new Paid(7)).last().asString().contains("it has no header Payload-Class");
+    }
+
+    @Test
+    void shouldNotLeaveJsonWithoutHeadersToTheDefaultMethod() {
+        jetStream.publish("habits.classes", "{\"cents\":8}".getBytes(UTF_8));
+
+        assertThat(awaitCalls(1)).singleElement().asString().contains("it has no header Payload-Class");
+    }
+
+    @Test
+    void shouldNotTakeATextForTheKeyOfItsHeaders() {
+        Headers headers = new Headers().put("tenant", "acme");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> jetStream.publish("habits.unread", "text", headers))
+                .withMessageContaining(".headers(headers)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        jetStream.publishAsync("habits.unread", "text", headers).join());
     }
 
     @Test

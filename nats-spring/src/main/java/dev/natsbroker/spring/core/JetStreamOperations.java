@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import io.nats.client.api.PublishAck;
+import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ public interface JetStreamOperations {
      * @since 0.6.0
      */
     default PublishAck publish(String subject, @Nullable String key, @Nullable Object payload) {
-        return to(subject).key(key).payload(payload).publish();
+        return keyed(subject, key, payload).publish();
     }
 
     /**
@@ -51,11 +52,19 @@ public interface JetStreamOperations {
      * @since 0.6.0
      */
     default CompletableFuture<PublishAck> publishAsync(String subject, @Nullable String key, @Nullable Object payload) {
-        return to(subject)
-                .key(key)
+        return keyed(subject, key, payload)
                 .onFailure(StreamMessageSpec.OnFailure.CONTINUE)
-                .payload(payload)
                 .publishAsync();
+    }
+
+    /** Other publishers take a subject, a payload and headers, which compiles here too if the payload is a text. */
+    private StreamMessageSpec keyed(String subject, @Nullable String key, @Nullable Object payload) {
+        if (payload instanceof Headers) {
+            throw new IllegalArgumentException(
+                    "The payload for '" + subject + "' is a Headers, but the arguments are subject, key and payload;"
+                            + " write to(subject).headers(headers).payload(payload)");
+        }
+        return to(subject).key(key).payload(payload);
     }
 
     /** Starts building a message with headers or options; subject and variables are as for {@link NatsOperations#to}. */

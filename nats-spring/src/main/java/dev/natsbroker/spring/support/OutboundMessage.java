@@ -53,6 +53,9 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
         String givenType = MediaTypes.in(given);
         Object content = value instanceof Message<?> message ? message.getPayload() : value;
         Payload payload = converters.write(content, givenType);
+        if (given != null && value instanceof Message<?> message) {
+            PayloadClasses.removeIfOutdated(message.getHeaders(), payload, given);
+        }
         if (payload.contentType() == null && payload.headers() == null && payload.id() == null) {
             return new OutboundMessage(payload.bytes(), given);
         }

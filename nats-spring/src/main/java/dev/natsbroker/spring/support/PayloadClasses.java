@@ -3,14 +3,17 @@ package dev.natsbroker.spring.support;
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
 import dev.natsbroker.spring.support.converter.MediaTypes;
 import dev.natsbroker.spring.support.converter.Payload;
+import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.springframework.messaging.MessageHeaders;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -22,6 +25,8 @@ import org.springframework.util.ClassUtils;
 public final class PayloadClasses {
     /** The header with the name. */
     public static final String HEADER = "Payload-Class";
+
+    private static final String RECEIVED_MESSAGE = "nats_message";
 
     private static final ClassValue<List<String>> HEADER_VALUES = new ClassValue<>() {
         @Override
@@ -67,6 +72,28 @@ public final class PayloadClasses {
         } else if (value != null && !(value instanceof CharSequence || value instanceof byte[])) {
             headers.put(HEADER, HEADER_VALUES.get(value.getClass()));
         }
+    }
+
+    /** Removes a name that was copied from a received message to a text or to bytes other than that message's payload. */
+    @SuppressWarnings("ReferenceEquality") // an equal name that is not the received one is the application's own
+    static void removeIfOutdated(MessageHeaders copied, Payload written, Headers headers) {
+        String name = headers.getFirst(HEADER);
+        if (name != null && copied.get(RECEIVED_MESSAGE) instanceof Message source) {
+            Headers received = source.getHeaders();
+            if (received != null
+                    && copied.get(HEADER) == received.getFirst(HEADER)
+                    && name.equals(copied.get(HEADER))
+                    && !Arrays.equals(written.bytes(), source.getData())) {
+                headers.remove(HEADER);
+            }
+        }
+    }
+
+    /** Whether a payload can be an object of any class. Other clients often send JSON without a content type. */
+    public static boolean mayBeAny(@Nullable Headers headers) {
+        return headers == null
+                || in(headers) == null
+                || (!headers.containsKey(HEADER) && MediaTypes.in(headers) == null);
     }
 
     /** The name of a received payload's class; null if it is neither text nor bytes, and its sender has named none. */

@@ -177,17 +177,17 @@ public final class HandlerSelector {
             return defaultFor(message, type, null);
         }
         String name = PayloadClasses.in(headers);
-        if (name == null && type == null && !CloudEventHeaders.declareEvent(headers)) {
+        for (ByClass route : byClass) {
+            if (route.name().equals(name)) {
+                return route.target();
+            }
+        }
+        if (PayloadClasses.mayBeAny(headers) && type == null && !CloudEventHeaders.declareEvent(headers)) {
             throw new InvalidMessageException(
                     "No method can be chosen for the message on '" + message.getSubject() + "': it has no header "
                             + PayloadClasses.HEADER
                             + ". Send it with the starter 0.6.0 or later, set that header, or choose the methods by subjects",
                     null);
-        }
-        for (ByClass route : byClass) {
-            if (route.name().equals(name)) {
-                return route.target();
-            }
         }
         return defaultFor(message, type, name);
     }

@@ -114,6 +114,8 @@ public final class HeaderMapper {
                 || (isOfSenders(name)
                         && !isLocal(name)
                         && !name.equals(TYPES)
+                        // Spring would copy it to a function's result, which has another class.
+                        && !name.equals(NatsHeaders.PAYLOAD_CLASS)
                         && !name.equalsIgnoreCase(NatsHeaders.CONTENT_TYPE));
     }
 

@@ -35,6 +35,15 @@ class HeaderMapperTest {
     }
 
     @Test
+    void shouldNotNameTheClassOfAFunctionsInputForItsResult() {
+        Map<String, Object> copied = received(new Headers().put("Payload-Class", "Paid"));
+
+        assertThat(sent(copied).get("Payload-Class")).isNull();
+        assertThat(sent(Map.of("Payload-Class", "Refunded")).get("Payload-Class"))
+                .containsExactly("Refunded");
+    }
+
+    @Test
     void shouldBringBackWhatItHasSent() {
         // given
         UUID id = UUID.randomUUID();
