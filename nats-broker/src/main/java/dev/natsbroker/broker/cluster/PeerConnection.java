@@ -22,6 +22,7 @@ import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import dev.natsbroker.broker.websocket.FramePeer;
 import dev.natsbroker.broker.websocket.WebSocketUpgrade;
 import io.netty.channel.ChannelHandlerContext;
@@ -56,6 +57,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final OversizedMessages oversized;
     private final InetSocketAddress address;
     private Timers.@Nullable Timer handshakeTimer;
+    private LinkLosses.@Nullable Established established;
     private volatile String shownName = "";
     private volatile long lastReadNanos;
 
@@ -194,7 +196,16 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     /** Marks the handshake as complete. */
-    public void established() {
+    public void established(LinkLosses.Kind linkKind, String serverId, String serverName) {
+        if (!isClosing()) {
+            established = host.statistics()
+                    .losses()
+                    .established(
+                            linkKind,
+                            shortened(serverId),
+                            shortened(serverName),
+                            host.clock().nanoTime());
+        }
         loop.timers().cancel(handshakeTimer);
         liveness.pingSoon(FIRST_PING_NANOS, host.random());
     }
@@ -336,7 +347,24 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         decoderState.clear();
         interestBudget.close();
         host.statistics().ended(this, reason);
+        if (established != null) {
+            established.ended(
+                    isLoss(reason) ? reason.text() : null, host.clock().nanoTime());
+        }
         session.ended(reason);
+    }
+
+    /** The other reasons are intended, or are counted as refusals. */
+    private static boolean isLoss(CloseReason reason) {
+        return switch (reason) {
+            case CLIENT_CLOSED,
+                    READ_ERROR,
+                    WRITE_ERROR,
+                    STALE_CONNECTION,
+                    SLOW_CONSUMER_PENDING_BYTES,
+                    SLOW_CONSUMER_WRITE_DEADLINE -> true;
+            default -> false;
+        };
     }
 
     @Override
@@ -376,8 +404,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     /** Sets the other server's name for log lines. */
     public void named(String name) {
-        String shortened = name.substring(0, Math.min(name.length(), NAME_SHOWN_MAX));
-        shownName = name.isEmpty() ? "" : Subjects.quote(shortened);
+        shownName = name.isEmpty() ? "" : Subjects.quote(shortened(name));
+    }
+
+    private static String shortened(String name) {
+        return name.substring(0, Math.min(name.length(), NAME_SHOWN_MAX));
     }
 
     /** Writes a debug line about this connection. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ public final class PeerStatistics {
     private PeerTraffic ended = PeerTraffic.NONE;
     private final Map<String, Long> slow = new ConcurrentHashMap<>();
     private final Map<String, Long> stale = new ConcurrentHashMap<>();
+
+    private final LinkLosses losses = new LinkLosses();
 
     /** Creates empty statistics. */
     public PeerStatistics() {}
@@ -60,6 +63,11 @@ public final class PeerStatistics {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** The links that have broken. */
+    public LinkLosses losses() {
+        return losses;
     }
 
     /** The total traffic since startup. */

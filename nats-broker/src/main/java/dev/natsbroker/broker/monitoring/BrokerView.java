@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.refusals.Refusals;
+import dev.natsbroker.broker.vitals.HeapUse;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -118,6 +119,16 @@ public interface BrokerView {
     /** A warning for operators if the JVM ran out of memory recently; otherwise null. */
     default @Nullable String memoryTrouble() {
         return null;
+    }
+
+    /**
+     * What garbage collections leave in the heap.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default HeapUse heapUse() {
+        return HeapUse.ofProcess();
     }
 
     /**

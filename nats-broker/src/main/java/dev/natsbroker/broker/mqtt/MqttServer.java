@@ -13,6 +13,7 @@ import dev.natsbroker.broker.mqtt.session.SessionOwner;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class MqttServer {
     /** A server on the broker's event loops. */
     public MqttServer(
             Clients clients,
+            BrokerClock clock,
             List<LoopContext> contexts,
             Supplier<BrokerOptions> options,
             String serverId,
@@ -46,7 +48,7 @@ public final class MqttServer {
                 Objects.requireNonNullElse(options.get().identity().serverName(), serverId), serverId);
         this.loops = contexts.stream()
                 .map(each -> new LoopResources(
-                        new MqttLoop(each, contexts.size(), clients, options, counters), contexts.size()))
+                        new MqttLoop(each, contexts.size(), clients, clock, options, counters), contexts.size()))
                 .toList();
     }
 

@@ -32,6 +32,7 @@ import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
+import dev.natsbroker.broker.vitals.HeapUse;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,6 +81,8 @@ public final class BrokerRuntime {
         ControlLane control =
                 ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);
         refusals.summarizeOn(control.lane());
+        HeapUse heap = environment.machine().heap();
+        control.lane().execute(() -> heap.watch(control.lane().timers()));
         Accounts accounts = services.add(new AccountService(
                         options, environment, logins.serverId(), this::clusterName, control, memory.budget()))
                 .accounts();
@@ -101,6 +104,7 @@ public final class BrokerRuntime {
                 accounts,
                 network.contexts(),
                 memory,
+                heap,
                 auth,
                 configuration,
                 refusals));

@@ -25,6 +25,7 @@ import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.vitals.HeapUse;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +42,7 @@ final class BrokerState implements BrokerView, Service {
     private final Accounts accounts;
     private final List<LoopContext> loops;
     private final MemoryWatch memory;
+    private final HeapUse heap;
     private final AuthService auth;
     private final ConfigurationWatch configuration;
     private final Refusals refusals;
@@ -66,6 +68,7 @@ final class BrokerState implements BrokerView, Service {
             Accounts accounts,
             List<LoopContext> loops,
             MemoryWatch memory,
+            HeapUse heap,
             AuthService auth,
             ConfigurationWatch configuration,
             Refusals refusals) {
@@ -77,6 +80,7 @@ final class BrokerState implements BrokerView, Service {
         this.accounts = accounts;
         this.loops = loops;
         this.memory = memory;
+        this.heap = heap;
         this.auth = auth;
         this.configuration = configuration;
         this.refusals = refusals;
@@ -243,6 +247,11 @@ final class BrokerState implements BrokerView, Service {
     @Override
     public @Nullable String memoryTrouble() {
         return memory.trouble();
+    }
+
+    @Override
+    public HeapUse heapUse() {
+        return heap;
     }
 
     @Override

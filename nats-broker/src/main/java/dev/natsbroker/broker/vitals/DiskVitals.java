@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** What is known of the disk of a store. Thread-safe. */
 public final class DiskVitals {
+    private final LongSupplier nanoTime;
     private final SyncTimes syncs;
+    private final RecentDurations commits = new RecentDurations();
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String writeError;
 
     /** @param nanoTime the time in which the disk works */
     public DiskVitals(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.syncs = new SyncTimes(nanoTime);
     }
 
@@ -23,6 +26,15 @@ public final class DiskVitals {
 
     public SyncTimes syncs() {
         return syncs;
+    }
+
+    /** How long the blocks that this server proposes take to reach the disks of a majority. */
+    public RecentDurations commits() {
+        return commits;
+    }
+
+    long nanoTime() {
+        return nanoTime.getAsLong();
     }
 
     /** How many writes and syncs have failed since the start. */

@@ -22,6 +22,7 @@ import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -136,7 +137,7 @@ final class InboundGateway extends Gateway {
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways.joined(this, name, said.texts("gateway_urls"));
         introduceAgain(); // a server may have joined during the handshake
-        connection.established();
+        connection.established(LinkLosses.Kind.GATEWAY, said.serverId(), said.serverName());
         gateways.accounts().all().forEach(this::announce);
         connection.ping();
         connection.flush();

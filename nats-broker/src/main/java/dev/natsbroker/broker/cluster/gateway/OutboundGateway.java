@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,7 @@ final class OutboundGateway extends Gateway {
         cluster.learn(said.texts("gateway_urls"));
         cluster.connection(this);
         gateways.ranksChanged();
-        connection.established();
+        connection.established(LinkLosses.Kind.GATEWAY, said.serverId(), said.serverName());
         connection.ping();
         connection.flush();
         connection.logInfo(

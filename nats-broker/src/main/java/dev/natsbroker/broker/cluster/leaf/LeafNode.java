@@ -19,6 +19,7 @@ import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -104,7 +105,7 @@ abstract class LeafNode extends PeerSession {
         LeafLink made = new LeafLink(this, peer);
         link = made;
         nodes.established(this);
-        connection.established();
+        connection.established(LinkLosses.Kind.LEAFNODE, peer.info().serverId(), peer.name());
         connection.flush(); // flush the earlier lines first
         connection.send(("LS+ " + nodes.loopDetection(peer.account()) + "\r\n").getBytes(StandardCharsets.US_ASCII));
         made.announceTo(new InterestAnnouncer(connection, made.limits()::lineMax));

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -185,7 +186,8 @@ final class Route extends PeerSession {
             routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));
             sendDigests();
         }
-        connection.established();
+        PeerHandshake said = Objects.requireNonNull(peer);
+        connection.established(LinkLosses.Kind.ROUTE, said.serverId(), said.serverName());
         // INFO goes first, and before decoding resumes: a request could otherwise overtake the interest in its reply.
         connection.flush();
         announce(carried);

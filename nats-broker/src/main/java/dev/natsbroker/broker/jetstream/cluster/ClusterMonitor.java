@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.vitals.Timings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ record ClusterMonitor(
                                 group.streams().copies().size())));
         ClusterFigures.Group ofMeta = show(meta.membership(), cluster.catalog().serverNames(false), 0);
         Map<StreamKey, String> problems = streamProblems(shown);
+        Timings commits = cluster.engine().diskVitals().commits().timings();
         return new ClusterFigures(
                 cluster.name(),
                 ofMeta,
@@ -48,8 +50,8 @@ record ClusterMonitor(
                 catchingUp(shown, problems),
                 cluster.control().operations().list(),
                 groups.elections(),
-                groups.times().count(),
-                groups.times().totalNanos(),
+                commits.count(),
+                commits.totalNanos(),
                 cluster.releases().outdated());
     }
 

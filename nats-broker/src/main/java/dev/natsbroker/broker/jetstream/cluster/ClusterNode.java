@@ -27,7 +27,11 @@ import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.vitals.AgreedClock;
+import dev.natsbroker.broker.vitals.ClockOffsets;
 import dev.natsbroker.broker.vitals.DiskVitals;
+import dev.natsbroker.broker.vitals.PeerClocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -48,6 +52,7 @@ public final class ClusterNode {
     private static final Duration BOOTSTRAP_TICK = Duration.ofMillis(50);
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration CLOCK_WARNING_INTERVAL = Duration.ofHours(1);
     /** Unchanged usage is resent after this many ticks, for servers that missed it. */
     private static final int USAGE_TICKS = 10;
 
@@ -60,7 +65,8 @@ public final class ClusterNode {
     private final LivePeers livePeers;
     private final PeerReleases releases;
     private final Bootstrap bootstrap;
-    private final PeerClocks clocks = new PeerClocks();
+    private final PeerClocks clocks;
+    private final BrokerClock machineClock;
     private final OtherClusters others;
     private final ClusterTakeover takeover;
     private final Map<String, Long> warnedAt = new HashMap<>();
@@ -75,10 +81,12 @@ public final class ClusterNode {
     /**
      * Takes over the streams of {@code engine}, before any account is enabled. Blocks on disk I/O; any thread may call it.
      *
+     * @param clock the clock of {@code engine}
      * @param foreignFiles the files of nats-server to take over, if any
      * @throws IOException if the store belongs to another server, or cannot be written
      */
-    public ClusterNode(JetStream engine, ClusterParts parts, @Nullable MemberTakeover foreignFiles) throws IOException {
+    public ClusterNode(JetStream engine, ClusterParts parts, AgreedClock clock, @Nullable MemberTakeover foreignFiles)
+            throws IOException {
         this.engine = engine;
         this.hosting = engine.joinCluster();
         this.setup = hosting.setup();
@@ -90,6 +98,8 @@ public final class ClusterNode {
         this.takeover =
                 new ClusterTakeover(setup.control().operations(), parts.clusterClock(), foreignFiles, livePeers);
         this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
+        this.machineClock = clock.machine();
+        this.clocks = new PeerClocks(self, clock, parts.clusterClock()::nanoTime);
         this.others = new OtherClusters(parts.clusterClock());
     }
 
@@ -116,6 +126,11 @@ public final class ClusterNode {
     /** The vital signs that a server, which may be this one, has last reported. Thread-safe. */
     public PeerVitals vitalsOf(String server) {
         return livePeers.vitalsOf(server);
+    }
+
+    /** Thread-safe. */
+    public ClockOffsets clockOffsets() {
+        return clocks.offsets();
     }
 
     /** Whether the store belongs to a cluster. Thread-safe. */
@@ -188,6 +203,7 @@ public final class ClusterNode {
         ClusterMember present = member;
         parts.clusterClock().after(present == null ? BOOTSTRAP_TICK : TICK, setup.control(), this::tick);
         releases.review(routedServers());
+        reviewClocks();
         if (present == null) {
             beat(null);
             seek();
@@ -203,6 +219,21 @@ public final class ClusterNode {
         if (ticks % 2 == 0) {
             present.review(shownPresence() == Heartbeat.Presence.LEAVING);
         }
+    }
+
+    private void reviewClocks() {
+        if (member == null) {
+            return; // it does not know yet how many make a majority
+        }
+        clocks.review(member.serverNames(), livePeers::isOnline);
+        livePeers.noteWrongClocks(clocks.outvoted());
+        ClockOffsets offsets = clocks.offsets();
+        offsets.lastingDifferences(self)
+                .forEach((server, offset) -> warn(
+                        " clock of " + server,
+                        "the clock of server '" + server + "' is " + ClockOffsets.text(offset)
+                                + " this server's: synchronize the clocks of all servers",
+                        CLOCK_WARNING_INTERVAL));
     }
 
     private void report(ClusterMember present, boolean repeatsUsage) {
@@ -271,7 +302,7 @@ public final class ClusterNode {
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
                 shownPresence(),
-                setup.clock().now().toEpochMilli(),
+                machineClock.now().toEpochMilli(),
                 identity.isExtension(),
                 member == null ? Map.of() : member.groups().progress(),
                 recoveryStatus(),
@@ -292,7 +323,11 @@ public final class ClusterNode {
     private PeerVitals vitals() {
         DiskVitals disk = engine.diskVitals();
         return new PeerVitals(
-                disk.syncs().recent().toMillis(), disk.syncs().isSlow(), disk.writeError() != null, false);
+                disk.syncs().recent().toMillis(),
+                disk.syncs().isSlow(),
+                disk.writeError() != null,
+                clocks.outvoted().contains(self),
+                clocks.agreedMillis());
     }
 
     private RecoveryStatus recoveryStatus() {
@@ -348,7 +383,10 @@ public final class ClusterNode {
     private void welcome(String from, Heartbeat heartbeat) {
         boolean isNew = !livePeers.isOnline(from);
         livePeers.heard(from, heartbeat);
-        clocks.heard(from, heartbeat);
+        clocks.heard(from, heartbeat.clockMillis(), heartbeat.vitals().agreedMillis());
+        if (isNew) {
+            reviewClocks(); // before this server can be elected with its vote
+        }
         if (isNew && heartbeat.presence() != Heartbeat.Presence.GONE) {
             beat(usage);
         }
@@ -437,6 +475,7 @@ public final class ClusterNode {
         ClusterContext cluster =
                 new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), releases);
         member = new ClusterMember(cluster, identity, this::beatSoon);
+        reviewClocks();
         takeover.joined(cluster);
         member.start();
     }
@@ -474,34 +513,5 @@ public final class ClusterNode {
         presence = Heartbeat.Presence.GONE;
         beat(null);
         listening.run();
-    }
-
-    /** Warns of servers whose clocks differ from this one's. Owned by the control lane. */
-    private final class PeerClocks {
-        private static final Duration TOLERANCE = Duration.ofSeconds(10);
-        /** A delayed heartbeat looks like a clock that is behind, until the next ones arrive. */
-        private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-        private static final Duration INTERVAL = Duration.ofHours(1);
-
-        private final Map<String, Long> differsSince = new HashMap<>();
-
-        void heard(String server, Heartbeat heartbeat) {
-            Duration ahead = Duration.ofMillis(heartbeat.clockMillis())
-                    .minusMillis(setup.clock().now().toEpochMilli());
-            if (heartbeat.clockMillis() == 0 || ahead.abs().compareTo(TOLERANCE) <= 0) {
-                differsSince.remove(server);
-            } else if (parts.clusterClock()
-                    .hasPassed(
-                            TIMEOUT,
-                            differsSince.computeIfAbsent(
-                                    server, name -> parts.clusterClock().nanoTime()))) {
-                String problem = "the clock of server '" + server + "' is "
-                        + ahead.abs().plusMillis(500).toSeconds() + " s "
-                        + (ahead.isNegative() ? "behind" : "ahead of")
-                        + " this server's, so that messages can expire early or late: synchronize the clocks of all servers";
-                warn(" clock of " + server, problem, INTERVAL);
-            }
-        }
     }
 }

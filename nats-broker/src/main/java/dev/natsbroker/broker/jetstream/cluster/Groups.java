@@ -5,7 +5,6 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
-import dev.natsbroker.broker.jetstream.group.CommitTimes;
 import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.FormerCopies;
 import dev.natsbroker.broker.jetstream.group.GroupHost;
@@ -52,8 +51,13 @@ final class Groups {
 
         private Joined(GroupRecord group) {
             String name = cluster.bootstrapRecord().id() + '-' + group.id();
-            this.streams =
-                    new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
+            this.streams = new StreamGroup(
+                    cluster.replicas(),
+                    cluster.hosting(),
+                    name,
+                    directoryOf(group.id()),
+                    cluster.engine().diskVitals().commits(),
+                    this);
             this.membership = new GroupMembership(cluster, identity, group, streams.replica());
             this.watch = new LeaderWatch(cluster, membership, streams);
         }
@@ -155,7 +159,7 @@ final class Groups {
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
     private final Map<StreamKey, Offered> offered = new HashMap<>();
     private final FormerCopies formerCopies;
-    private final CommitTimes times = new CommitTimes();
+
     private final LongAdder elections = new LongAdder();
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(null);
     private volatile boolean isFull;
@@ -223,10 +227,6 @@ final class Groups {
     Map<String, ReplicaProgress> progress() {
         return joined.values().stream()
                 .collect(Collectors.toMap(group -> group.streams.replica().group(), group -> group.streams.progress()));
-    }
-
-    CommitTimes times() {
-        return times;
     }
 
     long elections() {

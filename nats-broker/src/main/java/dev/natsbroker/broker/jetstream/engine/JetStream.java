@@ -25,6 +25,7 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.vitals.DiskProbe;
 import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -261,6 +262,12 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     /** How long syncs take, and whether the store can be written. */
     public DiskVitals diskVitals() {
         return diskVitals;
+    }
+
+    /** A probe of the store's disk, which has not begun. */
+    public DiskProbe newDiskProbe() {
+        return new DiskProbe(
+                diskVitals, setup.disk(), root.scratch(), setup.storage().background());
     }
 
     /** How full the storage is, and when it will be. */

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
+import dev.natsbroker.broker.vitals.RecentDurations;
+import dev.natsbroker.broker.vitals.Timings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -63,7 +65,7 @@ final class BlockLog implements SharedLog, LogWindow {
     private final Executor lane;
     private final Listener listener;
     private final BlobFiles blobs;
-    private final CommitTimes times;
+    private final RecentDurations times;
     private final CommitDelay delay;
     private ByteBuffer gathered = emptyBlock(BUFFER_BYTES);
     private int gatheredEntries;
@@ -88,7 +90,7 @@ final class BlockLog implements SharedLog, LogWindow {
             Executor lane,
             long position,
             BlobFiles blobs,
-            CommitTimes times,
+            RecentDurations times,
             Listener listener) {
         this.clusterClock = clusterClock;
         this.lane = lane;
@@ -230,7 +232,7 @@ final class BlockLog implements SharedLog, LogWindow {
         lastCommitNanos = took;
         confirmedProposalNanos = proposedAt;
         areCommitsSlow = usual >= LEASE.toNanos();
-        times.add(took);
+        times.add(proposedAt, proposedAt + took);
     }
 
     @Override
@@ -334,7 +336,8 @@ final class BlockLog implements SharedLog, LogWindow {
 
     @Override
     public JournalFigures figures() {
-        return new JournalFigures(times.count(), times.totalNanos(), 0, position - durable, isOverloaded(), isFull);
+        Timings commits = times.timings();
+        return new JournalFigures(commits.count(), commits.totalNanos(), 0, position - durable, isOverloaded(), isFull);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.vitals.RecentDurations;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class GroupStores implements BlockLog.Listener {
             GroupHost host,
             Path directory,
             GroupNote note,
-            CommitTimes times,
+            RecentDurations times,
             LongPredicate isBeingExported) {
         this.context = context;
         this.lane = lane;

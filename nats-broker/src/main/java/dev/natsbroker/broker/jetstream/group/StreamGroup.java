@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.vitals.RecentDurations;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class StreamGroup implements ReplicaState {
     private final ReplicaContext context;
     private final StreamHosting hosting;
     private final Lane lane;
-    private final CommitTimes times;
+    private final RecentDurations times;
     private final GroupHost host;
     private final Replica replica;
     private final Call<ReadIndex.Question, ReadIndex> readIndex;
@@ -64,7 +65,7 @@ public final class StreamGroup implements ReplicaState {
             StreamHosting hosting,
             String name,
             Path directory,
-            CommitTimes times,
+            RecentDurations times,
             GroupHost host) {
         this.context = context;
         this.hosting = hosting;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ public final class LivePeers {
     private final Map<String, Heard> servers = new ConcurrentHashMap<>();
 
     private final Map<BootstrapRecord, Long> rescuedAt = new ConcurrentHashMap<>();
+    private volatile Set<String> wrongClocks = Set.of();
 
     /** Starts with no known servers. */
     public LivePeers(ClusterClock clusterClock) {
@@ -91,6 +93,16 @@ public final class LivePeers {
     public PeerVitals vitalsOf(String server) {
         Heard heard = servers.get(server);
         return heard == null ? PeerVitals.UNKNOWN : heard.heartbeat.vitals();
+    }
+
+    /** Records whose clocks this server finds wrong. Before version 0.6.0, a server does not say so itself. */
+    public void noteWrongClocks(Set<String> names) {
+        wrongClocks = names;
+    }
+
+    /** Whether a server's disk is slow or fails, or its clock is wrong. */
+    public boolean isImpaired(String server) {
+        return vitalsOf(server).isImpaired() || wrongClocks.contains(server);
     }
 
     /** The server that serves a group, or null. */

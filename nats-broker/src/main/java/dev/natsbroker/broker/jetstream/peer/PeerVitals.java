@@ -7,10 +7,12 @@ package dev.natsbroker.broker.jetstream.peer;
  * @param isDiskSlow whether its syncs have been slow for some time
  * @param isDiskFailing whether it cannot write
  * @param isClockWrong whether its clock differs from those of a majority
+ * @param agreedMillis the time since 1970 that it has from a majority; 0 if it has none
  */
-public record PeerVitals(long syncMillis, boolean isDiskSlow, boolean isDiskFailing, boolean isClockWrong) {
+public record PeerVitals(
+        long syncMillis, boolean isDiskSlow, boolean isDiskFailing, boolean isClockWrong, long agreedMillis) {
     /** Those of a server before version 0.6.0, or of one that was not heard. */
-    public static final PeerVitals UNKNOWN = new PeerVitals(0, false, false, false);
+    public static final PeerVitals UNKNOWN = new PeerVitals(0, false, false, false, 0);
 
     /** Whether another server should lead in its place. */
     public boolean isImpaired() {

@@ -71,7 +71,9 @@ final class Varz {
                 .withNonEmpty("proxies", proxies.isEmpty() ? null : Map.of("trusted", proxies))
                 .withNonEmpty("tls_cert_not_after", view.credentials().expiryOf(TlsPort.CLIENT))
                 .withNonEmpty("console_tls_cert_not_after", view.credentials().expiryOf(TlsPort.CONSOLE))
-                .with("product", view.productVersion())); // not in nats-server
+                // The rest is not in nats-server.
+                .with("vitals", new VitalsVarz(view).read())
+                .with("product", view.productVersion()));
     }
 
     private JsonObject identity(@Nullable TlsOptions tls) {

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.TlsPort;
+import dev.natsbroker.broker.monitoring.VitalSigns;
 import dev.natsbroker.broker.mqtt.MqttServer;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.server.service.ClientAddresses;
@@ -33,7 +34,13 @@ final class MqttPort implements Part.Running {
     MqttPort(Part.Setup setup) {
         MqttCounters counters = new MqttCounters();
         view = setup.server().view();
-        mqtt = new MqttServer(view.clients(), view.loops(), view::options, view.serverId(), counters);
+        mqtt = new MqttServer(
+                view.clients(),
+                new VitalSigns(view).agreedClock(),
+                view.loops(),
+                view::options,
+                view.serverId(),
+                counters);
         listener = bind(setup.server(), mqtt, setup.tls());
         if (setup.webSocket() != null) {
             setup.webSocket().acceptMqtt(mqtt::newConnection);

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
@@ -41,6 +42,7 @@ public final class MqttLoop {
 
     private final LoopContext context;
     private final Clients clients;
+    private final BrokerClock clock;
     private final Supplier<BrokerOptions> options;
     private final MqttCounters counters;
     private final long bytesMax;
@@ -58,11 +60,13 @@ public final class MqttLoop {
             LoopContext context,
             int loopCount,
             Clients clients,
+            BrokerClock clock,
             Supplier<BrokerOptions> options,
             MqttCounters counters) {
         this.context = context;
         this.counters = counters;
         this.clients = clients;
+        this.clock = clock;
         this.options = options;
         this.bytesMax = Runtime.getRuntime().maxMemory() / HEAP_SHARE / loopCount;
     }
@@ -180,9 +184,9 @@ public final class MqttLoop {
         return options.get();
     }
 
-    /** The wall clock, in milliseconds since 1970. */
+    /** The time of JetStream, which the servers of a cluster share, in milliseconds since 1970. */
     public long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(clients.clock().epochNanos());
+        return TimeUnit.NANOSECONDS.toMillis(clock.epochNanos());
     }
 
     /** Counts an event. */

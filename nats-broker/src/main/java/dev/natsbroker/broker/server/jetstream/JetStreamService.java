@@ -28,6 +28,7 @@ import dev.natsbroker.broker.link.LanePublisher;
 import dev.natsbroker.broker.link.PublishingThreads;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.Durations;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -35,6 +36,8 @@ import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.vitals.AgreedClock;
+import dev.natsbroker.broker.vitals.DiskProbe;
 import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,6 +58,7 @@ public final class JetStreamService implements JetStreamView, Service {
     private final ExecutorService writer;
     private final JetStream engine;
     private final JetStreamApi api;
+    private final DiskProbe probe;
     private final Accounts accounts;
     private final DefaultStore defaultStore;
     private final @Nullable Replication replication;
@@ -72,9 +76,10 @@ public final class JetStreamService implements JetStreamView, Service {
         this.accounts = server.view().accounts();
         this.accountLookup = accountLookup;
         this.defaultStore = DefaultStore.of(options, environment.disk());
+        AgreedClock agreed = new AgreedClock(environment.clock());
         JetStreamSetup setup;
         try {
-            setup = setupOf(server, defaultStore);
+            setup = setupOf(server, defaultStore, options.hasJetStreamCluster() ? agreed : environment.clock());
             this.engine = JetStream.start(setup, new DiskVitals(environment.machine()::nanoTime));
         } catch (IOException | RuntimeException e) {
             defaultStore.close();
@@ -89,7 +94,7 @@ public final class JetStreamService implements JetStreamView, Service {
             this.node = replication == null
                     ? null
                     : new ClusterNode(
-                            engine, replication.parts(topology, accountLookup), MemberTakeover.check(takeover));
+                            engine, replication.parts(topology, accountLookup), agreed, MemberTakeover.check(takeover));
         } catch (IOException | RuntimeException e) {
             if (replication != null) {
                 replication.close();
@@ -104,6 +109,7 @@ public final class JetStreamService implements JetStreamView, Service {
                 : null;
         this.writer = environment.machine().occasionalThread("nats-js-answers");
         this.api = startApi(server, setup, writer, node);
+        this.probe = engine.newDiskProbe();
     }
 
     /**
@@ -149,7 +155,7 @@ public final class JetStreamService implements JetStreamView, Service {
         return takeover.problem();
     }
 
-    private static JetStreamSetup setupOf(ServerContext server, DefaultStore defaultStore) {
+    private static JetStreamSetup setupOf(ServerContext server, DefaultStore defaultStore, BrokerClock clock) {
         Environment environment = server.environment();
         BrokerOptions options = server.options();
         BrokerView broker = server.view();
@@ -170,7 +176,7 @@ public final class JetStreamService implements JetStreamView, Service {
                 own,
                 hostsOf(broker),
                 publishers,
-                environment.clock(),
+                clock,
                 environment.random(),
                 server.log(),
                 interceptor,
@@ -183,7 +189,7 @@ public final class JetStreamService implements JetStreamView, Service {
                 factory.intake(server.control().lane()),
                 factory,
                 options.identity().jetStreamAckV2(),
-                environment.clock(),
+                clock,
                 environment.random(),
                 server.log(),
                 environment.disk(),
@@ -349,9 +355,15 @@ public final class JetStreamService implements JetStreamView, Service {
         return node;
     }
 
+    @Override
+    public void start() {
+        control.execute(() -> probe.watch(control.timers()));
+    }
+
     /** Notifies the clients that wait for messages, and syncs the stores. */
     @Override
     public void stop() {
+        probe.stop();
         if (node != null && replication != null) {
             control.submit(node::stop).handle((done, failure) -> true).join();
             replication.close();

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.vitals.HeapUse;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -74,6 +75,11 @@ public class Machine {
     /** The memory and processor time that the server reports to others. */
     public ProcessStats process() {
         return ProcessStats.ofThisProcess();
+    }
+
+    /** The heap that the server watches. */
+    public HeapUse heap() {
+        return HeapUse.ofProcess();
     }
 
     private static ThreadFactory daemons(String name) {

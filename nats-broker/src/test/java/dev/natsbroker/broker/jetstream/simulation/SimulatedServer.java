@@ -54,6 +54,7 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.vitals.AgreedClock;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -159,6 +160,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .maxFileBytes(1L << 40)
                 .maxMemoryBytes(1L << 20)
                 .build();
+        AgreedClock clock = new AgreedClock(this);
         LaneFactory lanes = new LaneFactory(
                 options,
                 List.of(streamThread),
@@ -196,6 +198,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         () -> world.returnsLeaders,
                         unknown -> {},
                         (in, advisory) -> {}),
+                clock,
                 takeover == null ? null : MemberTakeover.check(new Takeover(engine, disk, takeover)));
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));

@@ -73,6 +73,7 @@ class VarzTest {
             "slow_consumer_stats",
             "stale_connection_stats",
             "disk_io_wait_stats",
+            "vitals",
             "product");
 
     @Test
