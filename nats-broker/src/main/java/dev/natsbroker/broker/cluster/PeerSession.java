@@ -66,6 +66,7 @@ public abstract class PeerSession implements PeerOperations {
 
     /** Parses the JSON of INFO or CONNECT; if it is invalid, closes the connection and returns null. */
     protected final @Nullable PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
+        connection.greetedWith(bytes, offset, length);
         PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
             onMalformed(verb + " that is not a JSON object");

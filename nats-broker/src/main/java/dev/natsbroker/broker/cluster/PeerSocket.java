@@ -62,6 +62,7 @@ public final class PeerSocket {
      * @param host the host name or address that the remote certificate must contain
      */
     public void connect(PeerConnection connection, @Nullable PeerTls tls, String host, int port) {
+        connection.speaksProtocol();
         attach(connection);
         if (tls == null) {
             openPlain(connection);

@@ -109,10 +109,11 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         label.settleAddress(source);
     }
 
-    /** A proxy has sent an invalid or incomplete header. */
-    public void proxyHeaderFailed(String problem) {
+    /** A proxy has sent an invalid or incomplete header, or none. */
+    public void proxyHeaderFailed(String problem, boolean hasBegun) {
         if (!isClosing()) {
-            refused(Level.WARN, RefusalCause.HANDSHAKE_FAILED.of("Error reading PROXY protocol header: " + problem));
+            RefusalCause cause = hasBegun ? RefusalCause.HANDSHAKE_FAILED : RefusalCause.HANDSHAKE_ABANDONED;
+            refused(Level.WARN, cause.of("Error reading PROXY protocol header: " + problem));
             close(CloseReason.PROTOCOL_VIOLATION);
         }
     }
@@ -260,7 +261,8 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     @Override
     protected Refusal attribute(Refusal refusal) {
         boolean isOfAccount = isLoggedIn() && refusal.cause() != RefusalCause.INTERNAL_ERROR;
-        return (isOfAccount ? refusal.in(account()) : refusal).by(label.party(), id);
+        String party = refusal.party().isEmpty() ? label.party() : refusal.party();
+        return (isOfAccount ? refusal.in(account()) : refusal).by(party, id);
     }
 
     // ---- closing ----

@@ -193,6 +193,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
         trace.connect(bytes, offset, length);
+        connection.greetedWith(bytes, offset, length);
         activeInRead = true;
         ConnectOptions merged = ConnectReader.read(options, bytes, offset, length);
         if (merged == null) {

@@ -32,6 +32,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     protected long inBytes;
 
     private volatile @Nullable CloseReason closeReason;
+    private volatile boolean speaksProtocol;
 
     /** A connection on {@code loop}. */
     @SuppressWarnings("this-escape") // the link and the throttle only keep the reference
@@ -80,7 +81,35 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
 
     /** Counts and logs what this connection is refused. Any thread. */
     public final void refused(Level level, Refusal refusal) {
-        log().refused(level, attribute(refusal).loggedAfter(label()));
+        Refusal ofProbe = speaksProtocol || inMessages > 0 ? null : ofProbe(refusal);
+        if (ofProbe == null) {
+            log().refused(level, attribute(refusal).loggedAfter(label()));
+        } else {
+            log().refused(
+                            level == Level.DEBUG ? level : Level.INFO,
+                            attribute(ofProbe).loggedAfter(label()));
+        }
+    }
+
+    /** How a refusal counts if a health check or a port scanner may have caused it; null if none can. */
+    private static @Nullable Refusal ofProbe(Refusal refusal) {
+        return switch (refusal.cause()) {
+            case LOGIN_REJECTED, PROTOCOL_VIOLATION -> RefusalCause.HANDSHAKE_ABANDONED.of(refusal.text());
+            case LOGIN_TIMEOUT, HANDSHAKE_ABANDONED -> refusal;
+            default -> null;
+        };
+    }
+
+    /** The peer is no health check or port scanner: it has begun the handshake of this port, or this server has dialed it. */
+    public final void speaksProtocol() {
+        speaksProtocol = true;
+    }
+
+    /** Notes the argument of a CONNECT or INFO. HTTP has a CONNECT too, but without JSON. */
+    public final void greetedWith(byte[] bytes, int offset, int length) {
+        if (length > 0 && bytes[offset] == '{') {
+            speaksProtocol();
+        }
     }
 
     /** Counts a refusal, and logs it as an error. Any thread. */

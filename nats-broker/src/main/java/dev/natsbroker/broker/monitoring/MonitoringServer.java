@@ -7,6 +7,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.AcceptGuard;
 import dev.natsbroker.broker.transport.BindFailedException;
+import dev.natsbroker.broker.transport.MalformedRequests;
 import dev.natsbroker.broker.transport.OpenSockets;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
@@ -112,6 +113,7 @@ public final class MonitoringServer implements AutoCloseable {
     private static HttpServer http(String host, int port) {
         return HttpServer.create()
                 .bindAddress(() -> new InetSocketAddress(host, port))
+                .doOnChannelInit(MalformedRequests.rejected())
                 .idleTimeout(IDLE_TIMEOUT)
                 .readTimeout(READ_TIMEOUT)
                 .httpRequestDecoder(decoder ->

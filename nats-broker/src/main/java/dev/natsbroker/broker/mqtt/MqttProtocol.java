@@ -102,6 +102,9 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
 
     /** A refusal is written with as much as is known of the client by then. */
     void onConnect(byte[] bytes, int start, int body, int end) {
+        if ((bytes[start] & 0x0f) == 0) { // a TLS record reads as a CONNECT with flags
+            connection.speaksProtocol();
+        }
         writer = newWriter(MqttProperties.NO_PROPERTIES);
         level = ProtocolLevel.of(bytes, body, end);
         writer = newWriter(MqttProperties.NO_PROPERTIES);
@@ -239,8 +242,12 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     void takenOver() {
         if (!connection.isClosing()) {
             loop.count(MqttCounters.Event.TAKEOVER);
-            String text = "Replaced by a client with the same client ID " + Subjects.quote(String.valueOf(clientId));
-            connection.refused(Level.WARN, RefusalCause.CLIENT_REPLACED.of(text));
+            String id = "client ID " + Subjects.quote(String.valueOf(clientId));
+            connection.refused(
+                    Level.INFO,
+                    RefusalCause.CLIENT_REPLACED
+                            .of("Replaced by a client with the same " + id)
+                            .by(id));
             connection.close(CloseReason.DUPLICATE_CLIENT_ID);
         }
     }

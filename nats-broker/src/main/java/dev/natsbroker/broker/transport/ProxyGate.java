@@ -67,7 +67,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
             state = settled ? ProxyHeader.State.OPEN : header.read(in);
         } catch (CorruptedFrameException e) {
             in.release();
-            fail(String.valueOf(e.getMessage()));
+            fail(String.valueOf(e.getMessage()), true);
             return;
         }
         switch (state) {
@@ -105,16 +105,16 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
     private void timeOut(Channel channel) {
         byte[] taken = header.taken();
         if (taken.length == 0 || header.hasBegun()) {
-            fail(taken.length == 0 ? "no data received within 5s" : "incomplete after 5s");
+            fail(taken.length == 0 ? "no data received within 5s" : "incomplete after 5s", taken.length > 0);
         } else {
             settle(channel.pipeline().context(this), null, Unpooled.wrappedBuffer(taken));
         }
     }
 
-    private void fail(String problem) {
+    private void fail(String problem, boolean hasBegun) {
         if (!settled) {
             end();
-            client.proxyHeaderFailed(problem);
+            client.proxyHeaderFailed(problem, hasBegun);
         }
     }
 

@@ -9,7 +9,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.AttributeKey;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +101,9 @@ public final class SocketListener implements AutoCloseable {
         }
 
         private void serve(Channel channel, LoopContext loop) {
-            if (channel.isActive()) {
+            if (channel instanceof DuplexChannel socket && socket.isInputShutdown()) {
+                channel.close(); // it has ended while it waited for the start, and cannot be read any more
+            } else if (channel.isActive()) {
                 acceptor.accept(channel, loop);
                 channel.config().setAutoRead(true);
             }
@@ -108,7 +112,9 @@ public final class SocketListener implements AutoCloseable {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             context.close();
-            context.fireExceptionCaught(cause); // Netty logs it
+            if (!(cause instanceof IOException)) {
+                context.fireExceptionCaught(cause); // Netty logs it
+            }
         }
     }
 

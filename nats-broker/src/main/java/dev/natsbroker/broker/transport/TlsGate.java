@@ -20,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -219,10 +220,10 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
             if (failure == null) {
                 established(channel);
             } else {
-                fail(text(failure), false);
+                fail(text(failure), isDisconnect(failure));
             }
         } else if (event instanceof ChannelInputShutdownEvent && state != State.DONE) {
-            fail("EOF", ssl == null);
+            fail("EOF", true);
         } else {
             channel.fireUserEventTriggered(event);
         }
@@ -284,13 +285,19 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
-        fail(text(cause), ssl == null);
+        fail(text(cause), ssl == null || isDisconnect(cause));
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext channel) {
-        fail("EOF", ssl == null);
+        fail("EOF", true);
         channel.fireChannelInactive();
+    }
+
+    /** A client that objects to the server sends an alert; a probe only goes away. */
+    private static boolean isDisconnect(Throwable failure) {
+        Throwable cause = failure instanceof SSLException ? failure.getCause() : failure;
+        return cause instanceof IOException && !(cause instanceof SSLException);
     }
 
     static String text(Throwable failure) {

@@ -57,6 +57,9 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     private @Nullable TlsInfo tls;
     private boolean answered;
 
+    /** Health checks and port scanners do not. The key tells a client whose proxy has dropped the header Upgrade. */
+    private boolean asksForWebSocket;
+
     OpeningHandshake(WebSocketListener listener, LoopContext loop) {
         this.listener = listener;
         this.loop = loop;
@@ -98,6 +101,8 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         try {
             if (!answered && received instanceof FullHttpRequest request) {
                 answered = true;
+                asksForWebSocket = request.headers().contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)
+                        || request.headers().containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true);
                 answer(channel, request);
             } else {
                 fail(channel, "client sent data before handshake is complete");
@@ -212,7 +217,11 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
 
     private void fail(ChannelHandlerContext channel, String reason) {
         String text = "websocket handshake error: " + reason;
-        report(Level.ERROR, RefusalCause.HANDSHAKE_FAILED.of(text).loggedAfter(address(channel) + " - "), channel);
+        RefusalCause cause = asksForWebSocket ? RefusalCause.HANDSHAKE_FAILED : RefusalCause.HANDSHAKE_ABANDONED;
+        report(
+                asksForWebSocket ? Level.ERROR : Level.INFO,
+                cause.of(text).loggedAfter(address(channel) + " - "),
+                channel);
     }
 
     private void report(Level level, Refusal refusal, ChannelHandlerContext channel) {
@@ -294,7 +303,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         if (added != null && added.channel().isActive()) {
             RefusalCause cause = probe ? RefusalCause.HANDSHAKE_ABANDONED : RefusalCause.HANDSHAKE_FAILED;
             report(
-                    Level.ERROR,
+                    probe ? Level.INFO : Level.ERROR,
                     cause.of("websocket: TLS handshake error from " + address(added) + ": " + problem),
                     added);
         }

@@ -244,8 +244,8 @@ class ConnectionRefusalsTest extends RefusalFixture {
     @Test
     void shouldCountViolationsOfEachProtocol() {
         start("", "leafnodes { listen: '127.0.0.1:-1' }");
-        repeat(10, () -> sendUntilClosed(server.port(), "GET / HTTP/1.1\r\n"));
-        repeat(3, () -> sendUntilClosed(server.mqttPort(), "\u0030\u0003\u0000\u0001a"));
+        repeat(10, () -> sendUntilClosed(server.port(), "CONNECT {}\r\nGET / HTTP/1.1\r\n"));
+        repeat(3, () -> sendUntilClosed(server.mqttPort(), "\u0010\u0003\u0000\u0001a"));
         repeat(3, () -> sendUntilClosed(server.leafNodePort(), "CONNECT {nonsense\r\n"));
 
         expectFinding(assertCounted(refusals(), PROTOCOL_VIOLATION), FindingKind.CONNECTIONS_REFUSED);

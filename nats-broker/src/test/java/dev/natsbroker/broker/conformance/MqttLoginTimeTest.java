@@ -36,7 +36,7 @@ class MqttLoginTimeTest extends MqttPortFixture {
         assertThat(silent.awaitClose()).isEmpty();
         assertThat(slow.ping()).isEmpty();
         assertThat(log)
-                .filteredOn(line -> line.startsWith("WARN") && line.contains("no MQTT CONNECT"))
+                .filteredOn(line -> line.startsWith("INFO") && line.contains("no MQTT CONNECT"))
                 .hasSize(1);
     }
 

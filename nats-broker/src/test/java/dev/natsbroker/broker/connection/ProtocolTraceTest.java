@@ -224,7 +224,7 @@ class ProtocolTraceTest {
                         "[TRC] C - ->> [-ERR Authorization Violation]",
                         "[DBG] C - Client connection closed: Authentication Failure",
                         "[DBG] C - Client connection created",
-                        "[ERR] C - authentication error",
+                        "[INF] C - authentication error",
                         "[TRC] C - ->> [-ERR Authorization Violation]",
                         "[DBG] C - Client connection closed: Authentication Failure");
     }

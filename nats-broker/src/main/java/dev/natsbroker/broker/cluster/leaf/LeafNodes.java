@@ -342,6 +342,7 @@ public final class LeafNodes implements AutoCloseable {
             socket.acceptWithInfo(connection, tls);
         } else {
             owner.run(remote::opened);
+            connection.speaksProtocol();
             socket.acceptWithInfo(connection, null); // the session begins TLS, before or after INFO
             remote.attach(connection);
         }
