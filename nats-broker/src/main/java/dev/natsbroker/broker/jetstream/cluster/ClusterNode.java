@@ -309,7 +309,8 @@ public final class ClusterNode {
                 ReleaseNumber.OWN.number(),
                 new HaAssets(engine.options().limits().maxHaAssets(), replicatedConsumers),
                 setup.server().id(),
-                vitals());
+                vitals(),
+                List.copyOf(livePeers.online().keySet()));
         livePeers.heard(self, own);
         if (member != null) {
             member.noteLeaders();

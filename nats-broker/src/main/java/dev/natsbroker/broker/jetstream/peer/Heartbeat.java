@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param haAssets its limit of replicated streams and consumers, and the consumers that it knows
  * @param run its server id, which is new at each start; empty before version 0.5.0
  * @param vitals the state of its disk and its clock
+ * @param hears the servers whose heartbeats it gets; empty before version 0.6.0
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -39,7 +40,8 @@ public record Heartbeat(
         int release,
         HaAssets haAssets,
         String run,
-        PeerVitals vitals) {
+        PeerVitals vitals,
+        List<String> hears) {
 
     /** The topic on which heartbeats are broadcast. */
     public static final String TOPIC = "heartbeat";
@@ -62,6 +64,7 @@ public record Heartbeat(
         replicas = Objects.requireNonNullElse(replicas, Map.of());
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);
         haAssets = Objects.requireNonNullElse(haAssets, HaAssets.NONE);
+        hears = Objects.requireNonNullElse(hears, List.of());
         run = Objects.requireNonNullElse(run, "");
         vitals = Objects.requireNonNullElse(vitals, PeerVitals.UNKNOWN);
         release = release == 0 ? ReleaseNumber.of(profile).number() : release;

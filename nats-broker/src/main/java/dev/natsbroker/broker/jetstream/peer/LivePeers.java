@@ -71,6 +71,21 @@ public final class LivePeers {
         return heard == null ? 0 : clusterClock.nanoTime() - heard.atNanos;
     }
 
+    /** Whether a server has said that it stops, and has not been heard since. */
+    public boolean hasStopped(String server) {
+        Heartbeat last = lastOf(server);
+        return last != null && last.presence() == Heartbeat.Presence.GONE;
+    }
+
+    /** Whether another server still heard one after it had become offline here: it runs, and only the link to it has failed. */
+    public boolean isHeardByOthers(String server) {
+        Heard last = servers.get(server);
+        long silenceMax = clusterClock.scaled(SILENCE_MAX).toNanos();
+        return servers.values().stream()
+                .filter(other -> isRecent(other) && other.heartbeat.hears().contains(server))
+                .anyMatch(other -> last == null || other.atNanos - last.atNanos > silenceMax);
+    }
+
     /** Whether a server is online and has not said that it will stop. */
     public boolean isStaying(String server) {
         Heard heard = servers.get(server);

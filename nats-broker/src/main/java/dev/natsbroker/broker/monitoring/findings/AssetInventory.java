@@ -32,7 +32,33 @@ record AssetInventory(
         Map<String, List<Usage>> usage,
         List<StreamRecord> placements,
         Map<String, Duration> offline,
-        Set<String> removed) {
+        Set<String> removed,
+        Reach reach) {
+
+    /**
+     * What is known of the servers that are offline.
+     *
+     * @param running those that other servers hear
+     * @param unknown those that may run, because this server is in a minority and they have not said that they stop
+     */
+    record Reach(Set<String> running, Set<String> unknown) {
+        static final Reach COMPLETE = new Reach(Set.of(), Set.of());
+
+        static Reach of(LivePeers peers, Set<String> members) {
+            List<String> offline =
+                    members.stream().filter(server -> !peers.isOnline(server)).toList();
+            boolean isInMinority = 2 * offline.size() >= members.size();
+            return new Reach(
+                    offline.stream().filter(peers::isHeardByOthers).collect(Collectors.toSet()),
+                    offline.stream()
+                            .filter(server -> isInMinority && !peers.hasStopped(server))
+                            .collect(Collectors.toSet()));
+        }
+
+        boolean mayRun(String server) {
+            return running.contains(server) || unknown.contains(server);
+        }
+    }
 
     /** Called on the control lane, so it only copies. */
     static AssetInventory of(JetStreamView view, List<JetStreamAccount> accounts) {
@@ -52,7 +78,7 @@ record AssetInventory(
                     account.name(),
                     List.of(new Usage(account.name(), 1, stored.used(true), stored.used(false), consumers)));
         }
-        return new AssetInventory(streams, usage, List.of(), Map.of(), Set.of());
+        return new AssetInventory(streams, usage, List.of(), Map.of(), Set.of(), Reach.COMPLETE);
     }
 
     private static AssetInventory ofCluster(MetaContext meta) {
@@ -68,7 +94,8 @@ record AssetInventory(
                         .filter(server -> !peers.isOnline(server))
                         .collect(Collectors.toMap(
                                 server -> server, server -> Duration.ofNanos(peers.silentNanos(server)))),
-                meta.catalog().serverNames(true));
+                meta.catalog().serverNames(true),
+                Reach.of(peers, meta.catalog().serverNames(false)));
     }
 
     List<StreamConfig> streamsOf(String account) {

@@ -2,9 +2,11 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -19,6 +21,10 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
             inspection.addImpairment(removal(self()));
             return; // its catalog is outdated once it has lost its vote
         }
+        if (inventory.offline().containsKey(self())) {
+            ownDelay();
+            return;
+        }
         meta();
         inventory.offline().keySet().stream()
                 .filter(server -> !isOutdated(server) && !inventory.removed().contains(server))
@@ -26,17 +32,31 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         inventory.removed().stream()
                 .filter(server -> !inventory.offline().containsKey(server))
                 .forEach(server -> inspection.add(removal(server)));
+        streams();
+        cluster.operations().forEach(this::operation);
+    }
+
+    private void streams() {
         inventory.placements().forEach(stream -> new PlacementChecks(inspection, inventory, stream).run());
         cluster.catchingUp().forEach(this::catchingUp);
         Set<StreamKey> behind = cluster.catchingUp().stream()
                 .map(replica -> new StreamKey(replica.account(), replica.stream()))
                 .collect(Collectors.toSet());
+        Set<StreamKey> outOfReach = outOfReach();
         cluster.streamProblems().forEach((stream, problem) -> {
-            if (!behind.contains(stream)) {
+            boolean mayWork = problem.equals(ClusterFigures.NO_GROUP_LEADER) && outOfReach.contains(stream);
+            if (!behind.contains(stream) && !mayWork) {
                 replica(stream, problem);
             }
         });
-        cluster.operations().forEach(this::operation);
+    }
+
+    /** The streams that may have a leader which this server does not hear. */
+    private Set<StreamKey> outOfReach() {
+        return inventory.placements().stream()
+                .filter(stream -> stream.assignment().servers().stream().anyMatch(inventory.reach()::mayRun))
+                .map(StreamRecord::key)
+                .collect(Collectors.toSet());
     }
 
     private void outdated(OutdatedServer server) {
@@ -78,13 +98,42 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         }
     }
 
+    /** Whoever misses its own heartbeats cannot judge those of others. */
+    private void ownDelay() {
+        inspection.add(inspection
+                .server()
+                .warning(FindingKind.SERVER_SLOW, "is too slow to follow its cluster")
+                .because("It is late with its own heartbeats, so it cannot tell which servers and streams work.")
+                .remedy("Check its processor time, its heap and its disk."));
+    }
+
     private void offline(String server) {
-        inspection.add(Affected.server(server)
+        Instant since = inspection.ago(inventory.silenceOf(server));
+        if (inventory.reach().mayRun(server)) {
+            inspection.addImpairment(cutOff(server).since(since));
+        } else {
+            inspection.add(down(server).since(since));
+        }
+    }
+
+    private static Finding down(String server) {
+        return Affected.server(server)
                 .problem(FindingKind.SERVER_MISSING, "is down")
                 .because("It is a member of the JetStream cluster, and sends no heartbeats.")
-                .remedy("Start it, or repair the network. If it is gone for good, start a new server in its place, run"
-                        + " `nats server cluster peer-remove " + server + "`, take it out of the routes, and reload.")
-                .since(inspection.ago(inventory.silenceOf(server))));
+                .remedy(
+                        "Start it, or repair the network. If it is gone for good, see \"JetStream clusters\" in the manual.");
+    }
+
+    private Finding cutOff(String server) {
+        Finding finding = Affected.server(server)
+                .called("Server " + self())
+                .problem(FindingKind.SERVER_MISSING, "is cut off from " + server);
+        return inventory.reach().running().contains(server)
+                ? finding.because("Other servers hear " + server + ", but the clients of " + self()
+                                + " cannot use the streams that it leads.")
+                        .remedy("Repair the network between the two.")
+                : finding.because("It hears no majority of its cluster, so it cannot tell whether " + server + " runs.")
+                        .remedy("Check the network of " + self() + ", and start " + server + " if it has stopped.");
     }
 
     private static Finding removal(String server) {

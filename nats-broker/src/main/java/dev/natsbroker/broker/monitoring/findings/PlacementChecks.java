@@ -15,7 +15,7 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
                 .because(cause + " It accepts and delivers nothing.")
                 .remedy(
                         "Start a majority of its servers, and check the network between them. If they are gone for good,"
-                                + " see \"Lost quorum\" in the manual, or delete the stream.");
+                                + " see \"Lost quorum\" in the manual.");
     }
 
     static String cancelling(String stream) {
@@ -26,7 +26,12 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
         List<String> servers = record.assignment().servers();
         List<String> down = downOf(servers);
         if (2 * down.size() >= servers.size()) {
-            inspection.add(withoutLeader(stream(), "Of its servers, these are down: " + String.join(", ", down) + '.'));
+            inspection.add(withoutQuorum(down));
+            return;
+        }
+        List<String> unheard = unheardOf(servers);
+        if (2 * unheard.size() >= servers.size()) {
+            inspection.add(outOfReach(unheard));
             return;
         }
         List<String> members = membersOf(servers);
@@ -37,13 +42,31 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
         move();
     }
 
+    /** Only the operator's removal of a server says that it will not return. */
+    private Finding withoutQuorum(List<String> down) {
+        Finding finding = withoutLeader(stream(), "Of its servers, these are down: " + String.join(", ", down) + '.');
+        return membersOf(record.assignment().servers()).isEmpty()
+                ? finding.remedy(
+                        "All its servers were removed. Start them again, or delete the stream and restore a backup.")
+                : finding;
+    }
+
+    private Finding outOfReach(List<String> unheard) {
+        String self = inspection.view().serverName();
+        return stream()
+                .on(self)
+                .problem(FindingKind.STREAM_NO_LEADER, "cannot be reached from " + self)
+                .because("That server does not hear " + String.join(", ", unheard)
+                        + ". The stream may work for the clients of other servers.")
+                .remedy("Check the network of " + self + ", and start the servers that have stopped.");
+    }
+
     private void offline(String server) {
         inspection.add(stream()
                 .part(server)
                 .warning(FindingKind.REPLICA_OFFLINE, "lacks its replica on " + server)
                 .because("That server is down, so the stream tolerates one failure less.")
-                .remedy("Start that server. Or move the replica to a spare one: `nats stream cluster peer-remove "
-                        + record.config().name() + ' ' + server + "`.")
+                .remedy("Start that server, and the replica catches up by itself.")
                 .since(inspection.ago(inventory.silenceOf(server))));
     }
 
@@ -88,7 +111,17 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
     }
 
     private List<String> downOf(List<String> servers) {
-        return servers.stream().filter(inventory.offline()::containsKey).toList();
+        return unheardOf(servers).stream()
+                .filter(server -> !inventory.reach().unknown().contains(server))
+                .toList();
+    }
+
+    /** Those that neither this server hears, nor one that it hears. */
+    private List<String> unheardOf(List<String> servers) {
+        return servers.stream()
+                .filter(server -> inventory.offline().containsKey(server)
+                        && !inventory.reach().running().contains(server))
+                .toList();
     }
 
     /** A removed server is among those of a stream until the stream has moved. */

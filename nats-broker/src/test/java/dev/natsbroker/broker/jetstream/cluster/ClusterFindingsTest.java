@@ -171,10 +171,8 @@ class ClusterFindingsTest {
         app.consumeUpTo("jobs", "worker", 10);
         app.create("lowered", 3, "");
         cluster.stop("S3");
-        expect(
-                "S1",
-                "Server S3 is down",
-                "`nats server cluster peer-remove S3`, take it out of the routes, and reload");
+        expect("S1", "Server S3 is down", "If it is gone for good, see \"JetStream clusters\"");
+        assertThat(remedies("S1", "").toString()).doesNotContain("peer-remove", "delete");
 
         remove("S3");
         reloadWithoutOldRoutes();
@@ -270,7 +268,7 @@ class ClusterFindingsTest {
         expectNothing();
 
         cluster.stop("S3");
-        expect("S1", "Stream jobs lacks its replica on S3", "`nats stream cluster peer-remove jobs S3`");
+        expect("S1", "Stream jobs lacks its replica on S3", "catches up by itself");
 
         cluster.start("S4");
         cluster.await("a spare server", () -> codeOf(app.api("STREAM.PEER.REMOVE.jobs", "{'peer':'S3'}")) == 0);

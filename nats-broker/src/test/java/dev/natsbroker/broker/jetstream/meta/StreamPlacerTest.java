@@ -55,7 +55,8 @@ class StreamPlacerTest {
                         ReleaseNumber.OWN.number(),
                         HaAssets.NONE,
                         "",
-                        PeerVitals.UNKNOWN));
+                        PeerVitals.UNKNOWN,
+                        List.of()));
     }
 
     private Rebalance plan(@Nullable String uniqueTag) {

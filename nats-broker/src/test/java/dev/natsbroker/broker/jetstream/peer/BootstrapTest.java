@@ -62,7 +62,8 @@ class BootstrapTest {
                 ReleaseNumber.OWN.number(),
                 HaAssets.NONE,
                 "",
-                PeerVitals.UNKNOWN);
+                PeerVitals.UNKNOWN,
+                List.of());
     }
 
     private static final class Clock implements ClusterClock {

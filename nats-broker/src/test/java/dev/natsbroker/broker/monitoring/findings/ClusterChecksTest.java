@@ -23,8 +23,13 @@ class ClusterChecksTest {
             Inspection inspection = new Inspection(broker.view(), "");
             ClusterFigures cluster =
                     ClusterFigures.unfounded(List.of(new OutdatedServer("old", new ReleaseNumber(release))));
-            AssetInventory inventory =
-                    new AssetInventory(Map.of(), Map.of(), List.of(), Map.of("old", Duration.ZERO), Set.of());
+            AssetInventory inventory = new AssetInventory(
+                    Map.of(),
+                    Map.of(),
+                    List.of(),
+                    Map.of("old", Duration.ZERO),
+                    Set.of(),
+                    AssetInventory.Reach.COMPLETE);
 
             new ClusterChecks(inspection, cluster, inventory).run();
 
