@@ -1,5 +1,6 @@
 # Prometheus rules for servers that are scraped as the job nats. The chart replaces that selector with one for its pods.
 # The servers judge their own health: apart from the first two, the rules only say which finding alerts whom, and how soon.
+# Only a finding of severity problem is critical.
 groups:
   - name: nats
     rules:
@@ -48,14 +49,14 @@ groups:
           summary: Server {{ $labels.instance }} lacks a gateway or leaf node connection
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsNoMetaLeader
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind="meta_no_leader"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="meta_no_leader",severity="problem"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: Server {{ $labels.instance }} knows no meta leader
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsStreamsWithoutLeader
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind="stream_no_leader"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="stream_no_leader",severity="problem"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -69,7 +70,7 @@ groups:
           summary: Server {{ $labels.instance }} knows replicas that are missing or behind
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsPartitionsBroken
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"partition_missing|partition_mismatch|partition_conflict|consumer_partial"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"partition_missing|partition_mismatch|partition_conflict|consumer_partial",severity="problem"}) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -124,11 +125,32 @@ groups:
           summary: Mirrors or sources on {{ $labels.instance }} fail or lag
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsMessagesMissed
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_missed|source_missed"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_missed|source_missed",severity="problem"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Streams on {{ $labels.instance }} remove messages that were not processed or copied
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsMessagesMissedLately
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_missed|source_missed",severity="warning"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Streams on {{ $labels.instance }} have lately removed messages that were not read or copied
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsStreamStalled
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="work_stalled",severity="problem"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Streams on {{ $labels.instance }} get messages and store none
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsWorkStalled
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="work_stalled",severity="warning"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers on {{ $labels.instance }} get messages and finish none
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsJobsLeft
         expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_gave_up|jobs_unclaimed"}) > 0

@@ -174,7 +174,7 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsSourceBehind"}', value: 2}]
-  - name: MessagesMissed
+  - name: MessagesMissedLately
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
@@ -183,7 +183,34 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsMessagesMissed"}', value: 2}]
+        exp_samples: [{labels: '{alertname="NatsMessagesMissedLately"}', value: 2}]
+  - name: MessagesMissed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_missed",severity="problem"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsMessagesMissed"}', value: 1}]
+  - name: StreamStalled
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="work_stalled",severity="problem"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsStreamStalled"}', value: 1}]
+  - name: WorkStalled
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="work_stalled",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsWorkStalled"}', value: 1}]
   - name: JobsLeft
     interval: 1m
     input_series:

@@ -277,6 +277,7 @@ final class AckTracker {
                 && pending.awaitsAck(entry);
         if (isKnown) {
             advisories.naked(reply.consumerSequence, reply.streamSequence, reply.deliveries);
+            context.progress.givenBack(pending.deliveries(entry));
             redelivery.nak(entry, delay(argument));
         }
     }

@@ -302,6 +302,7 @@ public final class Consumer implements StreamListener {
             requests.drained();
         }
         context.heap.countPending();
+        context.misses.confirmIfRead();
         progress.endRound(now);
     }
 

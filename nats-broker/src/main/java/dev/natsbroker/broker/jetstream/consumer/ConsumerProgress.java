@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param withoutClient for how long no client has subscribed, pulled or acknowledged
  * @param withoutAck for how long deliveries have waited without any ack or sign of progress
+ * @param stalled for how long messages have waited while none has succeeded or failed for good
  * @param growing for how long its backlog has grown; null if it does not
  * @param oldestDeliveries how often the oldest message that awaits its ack, and no retry, was delivered; 0 without one
  * @param exhausted how many messages have used all their deliveries, and are still in the stream
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ConsumerProgress(
         Duration withoutClient,
         Duration withoutAck,
+        Duration stalled,
         @Nullable Duration growing,
         int oldestDeliveries,
         int exhausted,
@@ -29,8 +31,10 @@ public record ConsumerProgress(
      *
      * @param waiting how many messages wait for the end of their delay
      * @param sinceLastDue the time since a delay last ended; null if none has
+     * @param failed how many redeliveries were given back, with or without a delay, since the consumer has stalled
+     * @param oldestDeliveries how often the oldest unacknowledged message was delivered, also if it waits for a retry
      */
-    public record Retries(int waiting, @Nullable Duration sinceLastDue) {}
+    public record Retries(int waiting, @Nullable Duration sinceLastDue, long failed, int oldestDeliveries) {}
 
     /**
      * How its clients come and go. A run lasts until no client is seen for half a minute.

@@ -36,6 +36,10 @@ final class Misses {
     private static final class Tally {
         private long count;
         private long reported;
+
+        /** Removed since the last delivery of a consumer that may be abandoned. */
+        private long unconfirmed;
+
         private long firstNanos;
         private long lastNanos;
         /** What {@link #lastNanos} goes back to if all messages in flight are acknowledged. */
@@ -54,6 +58,8 @@ final class Misses {
 
     private final Runnable logging = this::log;
     private boolean isLogDue;
+    private boolean hasUnconfirmed;
+    private long deliveriesAtUnconfirmed;
     private Timers.@Nullable Timer reporting;
 
     Misses(ConsumerContext context) {
@@ -72,8 +78,30 @@ final class Misses {
         return tallies.computeIfAbsent(cause, first -> new Tally());
     }
 
-    /** Counts messages that no client has. */
+    /** Counts messages that no client has. Nobody misses those of an abandoned consumer, so a disposable one first has to deliver again. */
     void add(MissCause cause, long messages) {
+        if (cause == MissCause.MAX_DELIVER || !LossRules.isDisposable(context.config())) {
+            addConfirmed(cause, messages);
+        } else if (messages > 0) {
+            confirmIfRead();
+            tallyOf(cause).unconfirmed += messages;
+            hasUnconfirmed = true;
+            deliveriesAtUnconfirmed = context.state.deliveredConsumer();
+        }
+    }
+
+    /** Counts what was removed before the latest delivery. */
+    void confirmIfRead() {
+        if (hasUnconfirmed && context.state.deliveredConsumer() != deliveriesAtUnconfirmed) {
+            hasUnconfirmed = false;
+            tallies.forEach((cause, tally) -> {
+                addConfirmed(cause, tally.unconfirmed);
+                tally.unconfirmed = 0;
+            });
+        }
+    }
+
+    private void addConfirmed(MissCause cause, long messages) {
         if (messages > 0) {
             grow(cause, messages).hasGrownForCertain = true;
         }
@@ -102,6 +130,12 @@ final class Misses {
             add(cause, 1);
             return;
         }
+        if (!LossRules.isDisposable(context.config()) || context.progress.hasClient()) {
+            addInFlight(sequence, cause);
+        }
+    }
+
+    private void addInFlight(long sequence, MissCause cause) {
         Tally tally = grow(cause, 1);
         tally.inFlight++;
         inFlight.put(sequence, tally);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.MissedMessages;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
+import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
@@ -34,6 +35,9 @@ record ProgressReader(
 
     void endRound(long now) {
         observe(now);
+        boolean needsAcks = context.config().ackPolicy() != AckPolicy.NONE;
+        context.progress.work(
+                now, backlog() > 0 && !pause.stopsDelivery(), needsAcks ? 0 : context.state.deliveredConsumer());
         if (pendingCount.value() == 0) {
             context.progress.drained();
         }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.stream.core.Stall;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,6 +28,9 @@ final class ProgressTracker {
 
     private final BrokerClock clock;
 
+    private final Stall stall = new Stall();
+    private long endedCount;
+    private long failedRetries;
     private boolean hasClient;
     private long clientSeenAt;
     private long runsSince = NEVER;
@@ -63,6 +67,24 @@ final class ProgressTracker {
             clientSeen(now);
         }
         hasClient = isThere;
+    }
+
+    boolean hasClient() {
+        return hasClient;
+    }
+
+    /** Notes whether messages wait, and how many were delivered that need no ack. */
+    void work(long now, boolean isWaiting, long endedByDelivery) {
+        if (!stall.observe(now, isWaiting, endedCount + endedByDelivery)) {
+            failedRetries = 0;
+        }
+    }
+
+    /** A client has given a message back. The first time, that may be its way to postpone it. */
+    void givenBack(int deliveries) {
+        if (deliveries > 1) {
+            failedRetries++;
+        }
     }
 
     /** A client is there at this moment. */
@@ -131,6 +153,7 @@ final class ProgressTracker {
     }
 
     private void ended(int outcome) {
+        endedCount++;
         outcomes = outcomes << 1 | outcome;
         outcomeCount = Math.min(Long.SIZE, outcomeCount + 1);
     }
@@ -141,10 +164,12 @@ final class ProgressTracker {
         return new ConsumerProgress(
                 Duration.ofNanos(now - clientSeenAt),
                 Objects.requireNonNullElse(elapsed(awaitsAckSince, now), Duration.ZERO),
+                stall.lengthAt(now),
                 grows ? elapsed(growsSince, now) : null,
-                oldestDeliveries(pending),
+                oldestDeliveries(pending, false),
                 pending.exhaustedCount(),
-                new ConsumerProgress.Retries(delayed, elapsed(retryDueAt, now)),
+                new ConsumerProgress.Retries(
+                        delayed, elapsed(retryDueAt, now), failedRetries, oldestDeliveries(pending, true)),
                 new ConsumerProgress.Runs(
                         elapsed(runsSince, clientSeenAt),
                         hasDrained,
@@ -158,9 +183,9 @@ final class ProgressTracker {
                 drops);
     }
 
-    private static int oldestDeliveries(PendingMessages pending) {
+    private static int oldestDeliveries(PendingMessages pending, boolean withDelayed) {
         for (int entry = pending.first(); entry != PendingMessages.NONE; entry = pending.next(entry)) {
-            if (pending.awaitsAck(entry) && !pending.isDelayed(entry)) {
+            if (pending.awaitsAck(entry) && (withDelayed || !pending.isDelayed(entry))) {
                 return pending.deliveries(entry);
             }
         }

@@ -28,6 +28,7 @@ import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.origin.StreamOrigins;
 import dev.natsbroker.broker.jetstream.stream.schedule.ScheduledMessages;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -341,6 +342,11 @@ public final class Stream {
     /** The last sequence that is durable and may be delivered. */
     public long committed() {
         return commit.committed();
+    }
+
+    /** See {@link StreamCommit#stalled}. */
+    public Duration stalled() {
+        return commit.stalled();
     }
 
     /** Whether a read may return message {@code sequence}: a crash cannot undo what it exposes. */

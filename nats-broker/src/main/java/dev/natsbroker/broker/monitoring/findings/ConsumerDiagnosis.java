@@ -3,9 +3,13 @@ package dev.natsbroker.broker.monitoring.findings;
 import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.ReplayPolicy;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
+import dev.natsbroker.broker.jetstream.rules.LossRules;
 import dev.natsbroker.broker.jetstream.rules.ParallelKeys;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /** Checks one consumer. Of the reasons why it makes no progress, only the first that applies is a finding. */
@@ -22,6 +26,15 @@ final class ConsumerDiagnosis {
     private static final int FIRST_FAILURES_MIN = 3;
 
     private static final int DELIVERIES_MAX = 10;
+
+    /** Retries are meant to outlast shorter outages. */
+    private static final Duration RETRY_PATIENCE = Duration.ofMinutes(1);
+
+    /** Longer than the patience of the checks that know a cause. */
+    private static final Duration STALL_PATIENCE = Duration.ofMinutes(2);
+
+    /** For a client that says that it still works. */
+    private static final Duration LONG_JOB = Duration.ofHours(1);
 
     /** A client that has stayed for longer is taken for a service, unless it is known to pause. */
     private static final Duration BATCH_RUN_MAX = Duration.ofMinutes(15);
@@ -52,14 +65,71 @@ final class ConsumerDiagnosis {
                 .or(this::failing)
                 .or(() -> losses.gaveUp(consumer, led))
                 .ifPresent(inspection::add);
-        boolean hasWork = backlog() > progress.retries().waiting();
-        if (!info.paused() && hasWork && !keepsMessagesOfAbsentDevice() && !isBetweenRuns()) {
-            withoutClient()
-                    .or(this::blocked)
-                    .or(this::redelivering)
-                    .or(this::fallingBehind)
-                    .ifPresent(inspection::add);
+        if (!info.paused() && !keepsMessagesOfAbsentDevice() && !isAbandoned()) {
+            obstacle().ifPresent(inspection::add);
+            stalled().ifPresent(inspection::addIfUnexplained);
         }
+    }
+
+    private Optional<Finding> obstacle() {
+        if (backlog() <= progress.retries().waiting() || isBetweenRuns()) {
+            return givingBack().or(this::repeatingOne);
+        }
+        return withoutClient()
+                .or(this::givingBack)
+                .or(this::blocked)
+                .or(this::redelivering)
+                .or(this::repeatingOne)
+                .or(this::fallingBehind);
+    }
+
+    private boolean isAbandoned() {
+        return LossRules.isDisposable(config) && progress.withoutClient().compareTo(FIRST_PATIENCE) > 0;
+    }
+
+    /** If there is only one message, the fault may be its own. */
+    private Optional<Finding> givingBack() {
+        long failed = progress.retries().failed();
+        if (failed < FAILURES_MIN || backlog() <= 1 || progress.stalled().compareTo(RETRY_PATIENCE) <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(consumer.problem(FindingKind.CONSUMER_FAILING, "gets all its messages back")
+                .because(Phrases.number(failed) + " retries in a row have failed, and " + Phrases.messages(backlog())
+                        + " wait.")
+                .remedy("Find the error in the application's log. This ends when a message succeeds.")
+                .since(inspection.ago(progress.stalled())));
+    }
+
+    /** The outcome, whatever its cause: clients have been there all the time, and have finished nothing. */
+    private Optional<Finding> stalled() {
+        boolean signalsProgress = inFlight() > 0 && progress.withoutAck().compareTo(timeForWork()) <= 0;
+        Duration patience =
+                Collections.max(List.of(signalsProgress ? LONG_JOB : STALL_PATIENCE, timeForWorkOrBackOff()));
+        if (!expectsProgress()
+                || !hasHadClientsFor(patience)
+                || progress.stalled().compareTo(patience) <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(consumer.warning(FindingKind.WORK_STALLED, "gets messages and finishes none")
+                .because("It has clients and " + Phrases.messages(backlog()) + ", but none was finished for "
+                        + Phrases.time(progress.stalled()) + '.')
+                .remedy("Read the application's log, and look at the pending messages."
+                        + Silences.hint("they are meant to wait", FindingKind.WORK_STALLED))
+                .since(inspection.ago(progress.stalled())));
+    }
+
+    /** A few messages may have been postponed, and a replay has the pauses of the original. */
+    private boolean expectsProgress() {
+        boolean hasWork = backlog() >= FAILURES_MIN
+                || (info.numPending() > 0 && progress.retries().waiting() == 0);
+        return hasWork && config.replayPolicy() != ReplayPolicy.ORIGINAL;
+    }
+
+    private boolean hasHadClientsFor(Duration time) {
+        Duration run = progress.runs().last();
+        return run != null
+                && run.compareTo(time) >= 0
+                && progress.withoutClient().compareTo(PATIENCE) <= 0;
     }
 
     private Optional<Finding> heldDeadLetters() {
@@ -86,7 +156,8 @@ final class ConsumerDiagnosis {
             return Optional.of(consumer.problem(FindingKind.CONSUMER_FAILING, "fails all its messages")
                     .because("The last " + Phrases.messages(failures.inRow()) + how)
                     .remedy(remedy)
-                    .since(inspection.ago(failures.sinceFirst())));
+                    .since(inspection.ago(failures.sinceFirst()))
+                    .last(inspection.ago(failures.sinceLast())));
         }
         if (failures.recent() >= FAILURES_MIN && 2 * failures.recent() >= failures.outOf()) {
             return Optional.of(consumer.warning(FindingKind.CONSUMER_FAILING, "fails most of its messages")
@@ -174,22 +245,30 @@ final class ConsumerDiagnosis {
         boolean isBeyondBackOff =
                 progress.oldestDeliveries() > Math.max(1, config.backoffNanos().size());
         boolean isEndless = config.maxDeliver() <= 0;
-        String remedy = "Look at the redelivered messages. Raise ack_wait if the work takes longer"
-                + (isEndless ? ", or set max_deliver." : ".");
         if (isBeyondBackOff && !isRetrying() && progress.withoutAck().compareTo(PATIENCE) > 0) {
             FindingSeverity severity = isEndless ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
             return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_REDELIVERING, "gets no acks")
                     .because("It keeps redelivering " + Phrases.messages(inFlight()) + " that no client acknowledges.")
-                    .remedy(remedy)
+                    .remedy(remedyForRedeliveries())
                     .since(inspection.ago(progress.withoutAck())));
         }
-        if (isEndless && progress.oldestDeliveries() >= DELIVERIES_MAX) {
+        return Optional.empty();
+    }
+
+    private Optional<Finding> repeatingOne() {
+        int deliveries =
+                Math.max(progress.oldestDeliveries(), progress.retries().oldestDeliveries());
+        if (config.maxDeliver() <= 0 && deliveries >= DELIVERIES_MAX) {
             return Optional.of(consumer.warning(FindingKind.CONSUMER_REDELIVERING, "keeps redelivering a message")
-                    .because("Its oldest pending message was delivered "
-                            + Phrases.count(progress.oldestDeliveries(), "time") + '.')
-                    .remedy(remedy));
+                    .because("Its oldest pending message was delivered " + Phrases.count(deliveries, "time") + '.')
+                    .remedy(remedyForRedeliveries()));
         }
         return Optional.empty();
+    }
+
+    private String remedyForRedeliveries() {
+        return "Look at the redelivered messages. Raise ack_wait if the work takes longer"
+                + (config.maxDeliver() <= 0 ? ", or set max_deliver." : ".");
     }
 
     private Optional<Finding> fallingBehind() {

@@ -57,6 +57,23 @@ public record Finding(
         return stream.equals(about.stream()) || (partitions != null && stream.equals(partitions.stream()));
     }
 
+    /** Whether this says why the work of a stream or consumer does not complete. */
+    boolean explains(Affected stalled) {
+        boolean isOfStream =
+                about.account().equals(stalled.account()) && about.stream().equals(stalled.stream());
+        return switch (kind) {
+            case STORE_FAILED, DISK_SPACE, JETSTREAM_IMPAIRED -> severity == FindingSeverity.PROBLEM;
+            case STREAM_FAILED, STREAM_NO_LEADER -> isOfStream;
+            case WORK_STALLED -> isOfStream && about.consumer().isEmpty();
+            case CONSUMER_FAILING,
+                    CONSUMER_NO_CLIENT,
+                    CONSUMER_STALLED,
+                    CONSUMER_REDELIVERING,
+                    DEAD_LETTERS_NOT_STORED -> isOfStream && about.consumer().equals(stalled.consumer());
+            default -> false;
+        };
+    }
+
     /** The same as long as the finding lasts, whatever its figures, its severity and the partitions that have it. */
     String key() {
         return String.join(

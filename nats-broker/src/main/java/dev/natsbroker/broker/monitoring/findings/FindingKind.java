@@ -47,6 +47,7 @@ public enum FindingKind {
     SOURCE_FAILING("streams"),
     SOURCE_LAGGING("streams"),
     SOURCE_MISSED("streams"),
+    WORK_STALLED("streams"),
     SILENCE_UNKNOWN("streams"),
     CONSUMER_MISSED("consumers"),
     CONSUMER_PARTIAL("consumers"),

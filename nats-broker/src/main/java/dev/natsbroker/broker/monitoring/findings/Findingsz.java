@@ -94,7 +94,7 @@ public final class Findingsz {
                 .with("remedy", finding.remedy())
                 .with("can_be_silenced", Silences.canSilence(finding))
                 .with("since", finding.since())
-                .with("last", finding.last());
+                .withNonNull("last", finding.last());
     }
 
     /** Where names of streams are unique. */

@@ -63,6 +63,11 @@ final class Inspection {
         return event != null && Duration.between(event, now.date()).compareTo(RecentRefusals.PERIOD) < 0;
     }
 
+    /** Whether events of this sort still happen. Only then are they a problem. */
+    boolean isOngoing(Instant lastEvent) {
+        return Duration.between(lastEvent, now.date()).compareTo(RecentRefusals.Streak.PAUSE) < 0;
+    }
+
     /** Keeps the first finding about the same thing, and none that the account may not see. */
     void add(Finding finding) {
         if (covers(finding.about().account())) {
@@ -101,6 +106,13 @@ final class Inspection {
 
     boolean hasFound(Predicate<Finding> wanted) {
         return found.values().stream().anyMatch(wanted);
+    }
+
+    /** Adds a finding of a symptom, unless one of its cause was added before. */
+    void addIfUnexplained(Finding symptom) {
+        if (!hasFound(known -> known.explains(symptom.about()))) {
+            add(symptom);
+        }
     }
 
     /** The kinds that streams and consumers silence, which apply when the run ends. */

@@ -36,13 +36,15 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
             return Optional.empty();
         }
         boolean isProblem = led.config().ackPolicy() != AckPolicy.NONE
-                && losses.stream().anyMatch(loss -> OVERFLOWS.contains(loss.cause));
+                && losses.stream()
+                        .anyMatch(loss -> OVERFLOWS.contains(loss.cause) && inspection.isOngoing(loss.missed.last()));
         FindingSeverity severity = isProblem ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
         return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_MISSED, "has missed " + totalOf(losses))
                 .because(describe("before they were processed", losses))
                 .remedy("Raise " + limitsOf(losses) + ", or make the consumer keep up." + Inspection.ENDS_BY_ITSELF
                         + Silences.hint("the stream is meant to overflow", FindingKind.CONSUMER_MISSED))
-                .since(firstOf(losses)));
+                .since(firstOf(losses))
+                .last(lastOf(losses)));
     }
 
     /** The same for the consumer of a mirror or a source, as long as that is connected. */
@@ -57,7 +59,8 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                 .warning(FindingKind.SOURCE_MISSED, "has removed " + totalOf(losses) + " too early")
                 .because(describe("before stream " + Subjects.quote(target) + " had copied them", losses))
                 .remedy("Raise " + limitsOf(losses) + ", or make that stream keep up." + Inspection.ENDS_BY_ITSELF)
-                .since(firstOf(losses)));
+                .since(firstOf(losses))
+                .last(lastOf(losses)));
     }
 
     /** What an origin has removed while this stream was not connected to it. */
@@ -70,7 +73,8 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                 .because("The origin has removed up to " + Phrases.messages(origin.numMissed())
                         + " by a limit or a purge while this stream was not connected to it.")
                 .remedy("Raise the limits of the origin, so that its messages outlast an interruption."
-                        + Inspection.ENDS_BY_ITSELF));
+                        + Inspection.ENDS_BY_ITSELF)
+                .last(origin.lastMissed()));
     }
 
     /** A work queue keeps such jobs, so there the finding lasts as long as they do. */
@@ -93,7 +97,8 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                 .map(loss -> consumer.warning(FindingKind.CONSUMER_GAVE_UP, "has given up on " + totalOf(List.of(loss)))
                         .because(how)
                         .remedy("Find the error in the application's log." + prevention + Inspection.ENDS_BY_ITSELF)
-                        .since(loss.missed.first()));
+                        .since(loss.missed.first())
+                        .last(loss.missed.last()));
     }
 
     /** The filters of a work queue's consumers do not overlap, so what they do not account for is wanted by none, or is a schedule. */
@@ -141,6 +146,13 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
         return losses.stream()
                 .map(loss -> loss.missed.first())
                 .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private static Instant lastOf(List<Loss> losses) {
+        return losses.stream()
+                .map(loss -> loss.missed.last())
+                .max(Comparator.naturalOrder())
                 .orElseThrow();
     }
 

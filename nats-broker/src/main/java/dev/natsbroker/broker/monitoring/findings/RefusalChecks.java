@@ -3,11 +3,11 @@ package dev.natsbroker.broker.monitoring.findings;
 import dev.natsbroker.broker.monitoring.refusals.RecentRefusals;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +18,16 @@ record RefusalChecks(Inspection inspection) {
 
     private static final int PARTIES_SHOWN = 3;
 
-    /** For how long after its last refusal an outage is a problem, and not only a warning. */
-    private static final Duration ONGOING = Duration.ofMinutes(1);
+    /** Longer than an election, or the restart of a service. */
+    private static final int LASTING_SECONDS = 60;
+
+    private static final int UNANSWERED_IN_ROW = 1_000;
+
+    /** Refusals a second: more than the clients behind one address cause by chance. */
+    private static final int OFTEN = 10;
+
+    /** Refusals a second: more than polling causes. */
+    private static final int BUSY_LOOP = 100;
 
     private static final Set<FindingKind> OF_STORAGE = EnumSet.of(
             FindingKind.DISK_SPACE,
@@ -29,28 +37,33 @@ record RefusalChecks(Inspection inspection) {
             FindingKind.STREAM_FAILED,
             FindingKind.JETSTREAM_IMPAIRED);
 
-    private record Rule(FindingKind kind, int countMin, boolean isOutage) {
+    private record Rule(FindingKind kind, int countMin, boolean isOutage, Predicate<RecentRefusals> counts) {
         static Rule once(FindingKind kind) {
-            return new Rule(kind, 1, false);
+            return new Rule(kind, 1, false, any -> true);
         }
 
         static Rule repeated(FindingKind kind) {
-            return new Rule(kind, REPEATED, false);
+            return new Rule(kind, REPEATED, false, any -> true);
+        }
+
+        /** For a cause that is part of normal operation, unless one party meets it all the time. */
+        static Rule when(FindingKind kind, Predicate<RecentRefusals> isAbnormal) {
+            return new Rule(kind, 1, false, isAbnormal);
         }
 
         static Rule outage(FindingKind kind) {
-            return new Rule(kind, 1, true);
+            return new Rule(kind, 1, true, any -> true);
         }
     }
 
-    /** Null for what is part of normal operation, or is the subject of another check. */
+    /** Null for what is the subject of another check. */
     private static @Nullable Rule ruleOf(RefusalCause cause) {
         return switch (cause) {
             case CONNECTION_LIMIT, HANDSHAKE_RATE -> Rule.once(FindingKind.CONNECTIONS_REFUSED);
             case OUT_OF_DESCRIPTORS, ACCEPT_FAILED -> Rule.outage(FindingKind.CONNECTIONS_REFUSED);
             case PROTOCOL_VIOLATION, LINK_REJECTED -> Rule.repeated(FindingKind.CONNECTIONS_REFUSED);
             case HANDSHAKE_FAILED -> Rule.repeated(FindingKind.HANDSHAKES_FAILING);
-            case LOGIN_REJECTED, LOGIN_TIMEOUT, LOGIN_UNDECIDED -> Rule.repeated(FindingKind.LOGINS_FAILING);
+            case LOGIN_REJECTED, LOGIN_UNDECIDED -> Rule.repeated(FindingKind.LOGINS_FAILING);
             case ACCOUNT_EXPIRED, ACCOUNT_NOT_LOADED -> Rule.once(FindingKind.ACCOUNT_UNAVAILABLE);
             case AUTH_CALLOUT_ABSENT -> Rule.outage(FindingKind.AUTH_CALLOUT_FAILING);
             case AUTH_CALLOUT_FAILED -> Rule.repeated(FindingKind.AUTH_CALLOUT_FAILING);
@@ -67,25 +80,35 @@ record RefusalChecks(Inspection inspection) {
             case READ_FAILED -> Rule.outage(FindingKind.STREAM_FAILED);
             case REPLICATION_DROPPED -> Rule.repeated(FindingKind.INTERNAL_ERROR);
             case INTERNAL_ERROR -> Rule.once(FindingKind.INTERNAL_ERROR);
-            case HANDSHAKE_ABANDONED,
-                    CREDENTIALS_ENDED,
-                    STALE_CONNECTION,
-                    CLIENT_REPLACED,
-                    CONSOLE_DENIED,
-                    RELOAD_REJECTED,
-                    NO_RESPONDERS,
-                    TRACE_DROPPED,
-                    NOT_LOADED,
-                    STREAM_UNAVAILABLE,
-                    CONDITION_NOT_MET,
-                    REQUEST_DECLINED,
-                    REQUEST_UNAVAILABLE,
-                    MQTT_MESSAGE_EXPIRED,
-                    MQTT_QUEUE_FULL,
-                    MESSAGE_MISSED,
-                    MESSAGE_GIVEN_UP,
-                    SCHEDULE_FAILED -> null;
+            case NO_RESPONDERS ->
+                Rule.when(FindingKind.MESSAGES_REFUSED, lasting(1).or(inRow(UNANSWERED_IN_ROW)));
+            case CLIENT_REPLACED ->
+                Rule.when(FindingKind.CONNECTIONS_REFUSED, inRow(REPEATED).and(RefusalChecks::isOfOneParty));
+            case SCHEDULE_FAILED -> Rule.repeated(FindingKind.MESSAGES_REFUSED);
+            case STREAM_UNAVAILABLE -> Rule.when(FindingKind.MESSAGES_REFUSED, lasting(1));
+            case REQUEST_UNAVAILABLE, TRACE_DROPPED -> Rule.when(FindingKind.REQUESTS_REFUSED, lasting(1));
+            case LOGIN_TIMEOUT, CREDENTIALS_ENDED -> Rule.when(FindingKind.LOGINS_FAILING, lasting(OFTEN));
+            case STALE_CONNECTION -> Rule.when(FindingKind.CLIENT_DROPPED, lasting(OFTEN));
+            case MQTT_MESSAGE_EXPIRED -> Rule.when(FindingKind.MESSAGES_REFUSED, lasting(OFTEN));
+            case CONDITION_NOT_MET -> Rule.when(FindingKind.MESSAGES_REFUSED, lasting(BUSY_LOOP));
+            case REQUEST_DECLINED, CONSOLE_DENIED -> Rule.when(FindingKind.REQUESTS_REFUSED, lasting(BUSY_LOOP));
+            case HANDSHAKE_ABANDONED -> Rule.when(FindingKind.HANDSHAKES_FAILING, lasting(BUSY_LOOP));
+            case RELOAD_REJECTED, NOT_LOADED, MQTT_QUEUE_FULL, MESSAGE_MISSED, MESSAGE_GIVEN_UP -> null;
         };
+    }
+
+    private static Predicate<RecentRefusals> lasting(int perSecond) {
+        return recent -> recent.streak().seconds() >= LASTING_SECONDS
+                && recent.streak().count() >= perSecond * recent.streak().seconds();
+    }
+
+    private static Predicate<RecentRefusals> inRow(int count) {
+        return recent -> recent.streak().count() >= count;
+    }
+
+    /** The parties for which there was no room are counted together. */
+    private static boolean isOfOneParty(RecentRefusals recent) {
+        return !recent.last().party().isEmpty();
     }
 
     void run() {
@@ -93,6 +116,7 @@ record RefusalChecks(Inspection inspection) {
             Rule rule = ruleOf(cause);
             if (rule != null) {
                 inspection.view().refusals().recent(cause).stream()
+                        .filter(rule.counts())
                         .collect(Collectors.groupingBy(recent -> about(recent.last())))
                         .forEach((about, recent) -> judge(rule, about, recent));
             }
@@ -120,8 +144,7 @@ record RefusalChecks(Inspection inspection) {
         }
         RecentRefusals latest = recent.get(recent.size() - 1);
         Refusal last = latest.last();
-        boolean isOngoing =
-                Duration.between(latest.lastAt(), inspection.now().date()).compareTo(ONGOING) < 0;
+        boolean isOngoing = inspection.isOngoing(latest.lastAt());
         FindingSeverity severity = rule.isOutage() && isOngoing ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
         inspection.add(about.via(count == 1 ? last.connection() : 0)
                 .finding(severity, rule.kind(), last.cause().describe(count))

@@ -56,6 +56,7 @@ final class Silences {
         boolean isOfBoth = TOPICS_OF_CONSUMERS.contains(kind.topic()) || OF_REFUSALS.contains(kind);
         return switch (kind) {
             case SILENCE_UNKNOWN -> false;
+            case WORK_STALLED -> true;
             case STREAM_LIMIT, JOBS_UNCLAIMED, MQTT_QUEUE_FULL ->
                 owner.consumer().isEmpty();
             default -> isOfBoth || (owner.consumer().isEmpty() && kind.topic().equals("streams"));

@@ -50,6 +50,7 @@ final class StreamChecks {
         streams.forEach((entry, stream) -> {
             Affected about = Affected.stream(entry.account().name(), entry.name());
             limits(about, entry.config(), stream.figures());
+            stalled(about, stream.figures().stalled());
             LossChecks losses = new LossChecks(inspection, about, entry.config());
             deadLetters(about, entry, stream.figures())
                     .or(() -> losses.unclaimed(stream))
@@ -83,6 +84,15 @@ final class StreamChecks {
                 silences.read(about, consumer.config().metadata()).forEach(inspection::add);
             }
         });
+    }
+
+    private void stalled(Affected stream, Duration stalled) {
+        if (stalled.compareTo(SILENCE) > 0) {
+            inspection.addIfUnexplained(stream.problem(FindingKind.WORK_STALLED, "gets messages and stores none")
+                    .because("None was committed for " + Phrases.time(stalled) + ", so its publishers get no acks.")
+                    .remedy("Check the disks of its servers and the network between them, and read their logs.")
+                    .since(inspection.ago(stalled)));
+        }
     }
 
     /** A stream that discards old messages is meant to be full. */
@@ -202,7 +212,8 @@ final class StreamChecks {
                             consumer.info().name())
                     .warning(FindingKind.DEAD_LETTERS, "has written dead letters")
                     .because("It gave up on messages, and sent them to " + subject + '.')
-                    .remedy("Look at the causes, then redrive or delete them." + Inspection.ENDS_BY_ITSELF));
+                    .remedy("Look at the causes, then redrive or delete them." + Inspection.ENDS_BY_ITSELF)
+                    .last(last));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
 import dev.natsbroker.broker.config.JetStreamMeterOptions;
+import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
@@ -8,6 +9,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -72,8 +74,10 @@ public record JetStreamStats(
             long ackFloor,
             boolean paused,
             long heldDeadLetters,
-            long missed) {
-        private static ConsumerFigures of(ConsumerInfo info) {
+            long missed,
+            long deliveries,
+            Duration stalled) {
+        private static ConsumerFigures of(ConsumerInfo info, ConsumerProgress progress) {
             return new ConsumerFigures(
                     info.numPending(),
                     info.numAckPending(),
@@ -82,7 +86,9 @@ public record JetStreamStats(
                     info.ackFloor().streamSeq(),
                     info.paused(),
                     info.numDeadLettersHeld(),
-                    info.numMissed());
+                    info.numMissed(),
+                    info.delivered().consumerSeq(),
+                    progress.stalled());
         }
 
         private long load() {
@@ -123,7 +129,8 @@ public record JetStreamStats(
         if (withConsumers) {
             for (ConsumerEntry consumer : consumers.all()) {
                 if (!consumer.config().direct()) {
-                    figures.put(consumer.name(), ConsumerFigures.of(consumer.info(consumer.config())));
+                    figures.put(
+                            consumer.name(), ConsumerFigures.of(consumer.info(consumer.config()), consumer.progress()));
                 }
             }
         }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring.jetstream;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed whether a write has failed, so that the stream rejects further writes
  * @param writeError see {@link StreamStore#writeError}
  * @param damage what could not be read, or null
+ * @param stalled for how long messages have waited for their commit while none was committed
  */
 public record StreamFigures(
         long messages,
@@ -23,7 +25,8 @@ public record StreamFigures(
         boolean full,
         boolean failed,
         @Nullable Throwable writeError,
-        @Nullable StoreDamage damage) {
+        @Nullable StoreDamage damage,
+        Duration stalled) {
     /** Called on the stream's lane. */
     public static StreamFigures of(StreamConsumers consumers) {
         StreamStore store = consumers.stream().store();
@@ -36,6 +39,7 @@ public record StreamFigures(
                 store.isFull(),
                 store.hasFailed(),
                 store.writeError(),
-                store.damage());
+                store.damage(),
+                consumers.stream().stalled());
     }
 }

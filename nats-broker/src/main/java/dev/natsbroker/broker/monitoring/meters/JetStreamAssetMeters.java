@@ -50,6 +50,17 @@ final class JetStreamAssetMeters {
         add(ofStreams, "stream.first.sequence", "Sequence of the oldest message", StreamFigures::firstSequence);
         add(ofStreams, "stream.last.sequence", "Sequence of the newest message", StreamFigures::lastSequence);
         add(ofStreams, "stream.consumers", "Consumers of a stream", StreamFigures::consumers);
+        add(
+                ofStreams,
+                "stream.stalled.seconds",
+                "Time for which messages have waited while none was committed",
+                stream -> (double) stream.stalled().toSeconds());
+        add(
+                ofConsumers,
+                "consumer.stalled.seconds",
+                "Time for which messages have waited while none was finished",
+                consumer -> (double) consumer.stalled().toSeconds());
+        add(ofConsumers, "consumer.deliveries", "Deliveries, with the repeated ones", ConsumerFigures::deliveries);
         add(ofConsumers, "consumer.pending", "Messages pending delivery", ConsumerFigures::pending);
         add(ofConsumers, "consumer.ack.pending", "Deliveries without acknowledgement", ConsumerFigures::ackPending);
         add(

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.refusals;
 
+import dev.natsbroker.broker.monitoring.refusals.RecentRefusals.Streak;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.runtime.Moment;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,8 @@ final class Tally {
     private final Moment first;
     private Moment latest;
     private Refusal last;
+    private long streakCount;
+    private long streakSeconds;
 
     Tally(Refusal refusal, Moment now) {
         this.first = now;
@@ -31,8 +34,28 @@ final class Tally {
             byMinute[Math.floorMod(passed, MINUTES)] = 0;
         }
         byMinute[Math.floorMod(minute, MINUTES)] += refusal.count();
+        extendStreak(refusal.count(), now);
         latest = now;
         last = refusal;
+    }
+
+    private void extendStreak(long count, Moment now) {
+        if (hasPaused(now)) {
+            streakCount = 0;
+            streakSeconds = 0;
+        }
+        if (streakSeconds == 0 || secondOf(now) != secondOf(latest)) {
+            streakSeconds++;
+        }
+        streakCount += count;
+    }
+
+    private static long secondOf(Moment moment) {
+        return TimeUnit.NANOSECONDS.toSeconds(moment.nanoTime());
+    }
+
+    private boolean hasPaused(Moment now) {
+        return now.nanoTime() - latest.nanoTime() >= Streak.PAUSE.toNanos();
     }
 
     boolean isOver(Moment now) {
@@ -48,6 +71,7 @@ final class Tally {
         for (long minute = minuteOf(now) - MINUTES + 1; minute <= minuteOf(latest); minute++) {
             count += byMinute[Math.floorMod(minute, MINUTES)];
         }
-        return new RecentRefusals(last, count, first.dateAt(now), latest.dateAt(now));
+        Streak streak = hasPaused(now) ? Streak.NONE : new Streak(streakCount, streakSeconds);
+        return new RecentRefusals(last, count, first.dateAt(now), latest.dateAt(now), streak);
     }
 }

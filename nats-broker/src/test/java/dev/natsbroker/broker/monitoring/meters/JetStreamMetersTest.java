@@ -97,6 +97,8 @@ class JetStreamMetersTest {
             assertThat(gauge("consumer.waiting", consumer)).isZero();
             assertThat(gauge("consumer.ack.floor", consumer)).isZero();
             assertThat(gauge("consumer.paused", consumer)).isZero();
+            assertThat(gauge("consumer.deliveries", consumer)).isEqualTo(1);
+            assertThat(gauge("consumer.stalled.seconds", consumer)).isPositive();
             assertThat(gauge("disk.free.bytes")).isPositive();
             assertThat(registry.get(PREFIX + "api.requests").functionCounter().count())
                     .isEqualTo(5);

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
@@ -38,6 +39,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private final PublishAcks acks;
     private final Duplicates duplicates = new Duplicates();
     private final InOrder inOrder = new InOrder();
+    private final Stall stall = new Stall();
     private final boolean memory;
     private final boolean async;
     private long committed;
@@ -70,6 +72,13 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     @Override
     public long committed() {
         return committed;
+    }
+
+    /** For how long the callers have seen messages wait for their commit while none was committed. */
+    public Duration stalled() {
+        long now = context.services().clock().nanoTime();
+        stall.observe(now, committed < store.lastSequence() && !isCommitted(), committed);
+        return stall.lengthAt(now);
     }
 
     /** Acknowledges the message that got {@code sequence} once it is durable (reply length 0: no ack is expected). */
