@@ -42,6 +42,7 @@ final class AppendHandler {
         // A record's own equals is slow until it is optimized, and this runs once for each commit.
         LogPosition last = store.logIndex().last();
         return request.term() == ratis.info().getCurrentTerm()
+                && request.term() == store.vote().term()
                 && ratis.info().isFollower()
                 && request.previous().index() == last.index()
                 && request.previous().term() == last.term();

@@ -31,7 +31,12 @@ final class ElectionGate {
     }
 
     boolean mayAskForVotes() {
-        return group.isEligible && !group.isRemoved && !isSuspended && !syncer.isStalled() && mayVote();
+        return mayLead() && !syncer.isStalled();
+    }
+
+    /** An election that has begun goes on beside a slow sync: to repeat it would take several. */
+    boolean mayLead() {
+        return group.isEligible && !group.isRemoved && !isSuspended && mayVote();
     }
 
     /** While suspended, this replica's vote requests fail immediately, so that it becomes a follower. */

@@ -66,12 +66,11 @@ final class Followers {
                 .thenComparingInt(voter -> -voter.silentTicks()));
     }
 
-    /** Whether a voter has all but the latest entries on disk, and responds within {@code nanos}. */
-    boolean hasQuickVoter(long nanos) {
-        long now = System.nanoTime();
-        return voters().anyMatch(voter -> voter.matched() >= store.durable()
-                && voter.answerNanos(now) < nanos
-                && group.nanos(voter.silentTicks()) < nanos);
+    /** Whether a majority of the members has written more than this server, and responds within {@code nanos}. */
+    boolean hasQuickMajority(long nanos) {
+        long quick = voters().filter(voter -> voter.matched() > store.durable() && voter.writesWithin(nanos))
+                .count();
+        return 2 * quick > ratis.members().size();
     }
 
     /** Called when Ratis has appended an entry of the given size. */

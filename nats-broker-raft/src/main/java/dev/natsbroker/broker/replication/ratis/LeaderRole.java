@@ -62,7 +62,7 @@ final class LeaderRole {
             }
         } else if (silentTicks >= group.timeoutTicks(QUORUM_TENTHS)) {
             stepDown(); // Ratis checks only while it is idle, and a minority that responds keeps it busy
-        } else if (syncer.isStalled() && followers.hasQuickVoter(group.timeoutNanos(QUICK_ANSWER_TENTHS))) {
+        } else if (syncer.isStalled() && followers.hasQuickMajority(group.timeoutNanos(QUICK_ANSWER_TENTHS))) {
             resign("its disk does not respond");
         } else if (!isAnnounced && ratis.info().isLeaderReady()) {
             group.events.committed(ratis.division().getRaftLog().getLastCommittedIndex());

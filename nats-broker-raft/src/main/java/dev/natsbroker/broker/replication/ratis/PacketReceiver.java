@@ -21,6 +21,7 @@ record PacketReceiver(
         Followers followers,
         Voter voter,
         VoteRequests voteRequests,
+        Candidacy candidacy,
         MembershipChanges changes)
         implements PeerNetwork.Receiver {
 
@@ -62,7 +63,9 @@ record PacketReceiver(
             }
             case VOTE -> {
                 var request = RequestVoteRequestProto.parseFrom(body);
-                passToRatis(from, () -> voter.vote(from, request));
+                if (!request.getPreVote() || !candidacy.isWriting()) {
+                    passToRatis(from, () -> voter.vote(from, request));
+                }
             }
             // Bypasses the worker, which may be waiting for the end of the election.
             case VOTED -> voteRequests.replied(RequestVoteReplyProto.parseFrom(body));

@@ -63,6 +63,10 @@ final class PipelinedAppender extends ThreadlessAppender {
     private long awaitedCommit = -1;
     private long checkpoint = -1;
     private LogPosition acknowledged = LogPosition.START;
+    /** The last entry that was sent again. The reply to a repetition does not show how long the write has taken. */
+    private long repeated = -1;
+
+    private long lastWriteNanos = Long.MAX_VALUE;
     private int idleTicks;
     private int stuckTicks;
     private int silentTicks;
@@ -146,6 +150,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     void tick() {
         silentTicks++;
         if (!unanswered.isEmpty() && ++stuckTicks >= group.timeoutTicks(REPEAT_TENTHS)) {
+            repeated = Math.max(repeated, next - 1);
             probeAt(unanswered.element().first());
         }
         if (++idleTicks >= HEARTBEAT_TICKS || isProbing) {
@@ -163,6 +168,11 @@ final class PipelinedAppender extends ThreadlessAppender {
         }
         Sent oldest = unanswered.peek();
         return Math.max(batching.usualNanos(), oldest == null ? 0 : nowNanos - oldest.nanos());
+    }
+
+    /** Whether the follower has written its last entries within {@code nanos}, and is not late with any other reply. */
+    boolean writesWithin(long nanos) {
+        return lastWriteNanos < nanos && answerNanos(System.nanoTime()) < nanos && group.nanos(silentTicks) < nanos;
     }
 
     /** Batches a new block whose commit does not depend on this follower. A follower that is catching up is not delayed. */
@@ -234,10 +244,12 @@ final class PipelinedAppender extends ThreadlessAppender {
                 : log.last().index();
     }
 
-    /** On a slow link a full window would delay each reply for longer than the lease that it renews. */
+    /** On a slow link a full window would delay each reply for longer than the lease that it renews. A slow disk delays no heartbeat. */
     private boolean isCongested() {
         Sent oldest = unanswered.peek();
-        return oldest != null && System.nanoTime() - oldest.nanos() > group.leaseNanos();
+        return oldest != null
+                && System.nanoTime() - oldest.nanos() > group.leaseNanos()
+                && lease.shortfallNanos() >= group.leaseNanos();
     }
 
     private void sendNext(LogIndex log, List<Entry> entries) {
@@ -326,11 +338,14 @@ final class PipelinedAppender extends ThreadlessAppender {
         if (index <= matched() || index > log.last().index()) {
             return;
         }
+        lastWriteNanos = Long.MAX_VALUE;
         acknowledged = log.knows(index) ? log.markAt(index) : acknowledged;
         while (!unanswered.isEmpty() && unanswered.element().last() <= index) {
             Sent sent = unanswered.remove();
             unansweredBytes -= sent.bytes();
-            batching.answered(System.nanoTime() - sent.nanos());
+            long took = System.nanoTime() - sent.nanos();
+            batching.answered(took);
+            lastWriteNanos = sent.last() > repeated ? took : Long.MAX_VALUE;
         }
         stuckTicks = 0;
         next = Math.max(next, index + 1);

@@ -53,6 +53,7 @@ final class RaftNode implements PeerRpc.Sender {
     private final Syncer syncer;
     private final ElectionGate gate;
     private final VoteRequests voteRequests;
+    private final Candidacy candidacy;
     private final LeaderChanges leaderChanges;
     private final Voter voter;
     private final MembershipChanges changes;
@@ -85,6 +86,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.syncer = new Syncer(group, tasks, store, this::synced);
         this.gate = new ElectionGate(group, oldCopies, progress, syncer, leases);
         this.voteRequests = new VoteRequests(group, ratis, wire, gate);
+        this.candidacy = new Candidacy(group, ratis, store, wire, voteRequests);
         this.leaderChanges = new LeaderChanges(group, progress);
         this.voter = new Voter(ratis, faults, store, wire, gate, progress, leaderChanges);
         this.followers = new Followers(group, tasks, ratis, store, progress, syncer);
@@ -102,7 +104,7 @@ final class RaftNode implements PeerRpc.Sender {
                         : logIndex.base().index());
         long committed = group.events.committedIn(store);
         RaftLog log = new StoredRaftLog(
-                ratis.division(), store, syncer, plug, committed, group.events, tasks, followers::flushSoon);
+                ratis.division(), store, syncer, candidacy, plug, committed, group.events, tasks, followers::flushSoon);
         log.open(committed, entry -> {});
         plug.install(log, scratch);
         logIndex.members().values().forEach(plug::addConfiguration);
@@ -112,7 +114,7 @@ final class RaftNode implements PeerRpc.Sender {
         faults.voteWhileBeingAdmitted();
         var appends = new AppendHandler(group, ratis, store, wire, progress, this::restart);
         var receiver = new PacketReceiver(
-                group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, changes);
+                group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, candidacy, changes);
         stopListening = group.host.network().listen(group.topic, receiver);
         tasks.execute(this::tick);
     }

@@ -18,6 +18,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class RollbackDetector {
     private static final int BUSY_TICKS = 10;
     private static final int IDLE_TICKS = 600;
+    private static final int PAUSE_PER_SYNC = 5;
 
     /** How long a starting replica waits to hear from all members before it takes part in an election anyway. */
     private static final int HEARING_TENTHS = 10;
@@ -34,6 +35,7 @@ final class RollbackDetector {
     private volatile long ticks;
     private long advancedTick = -IDLE_TICKS;
     private long advancedIndex;
+    private boolean isAdvancing;
 
     /**
      * @param stampSender sends a member a packet without content
@@ -65,7 +67,8 @@ final class RollbackDetector {
         long tick = ticks;
         ticks = tick + 1;
         int pause = store.durable() == advancedIndex ? IDLE_TICKS : BUSY_TICKS;
-        if (tick - advancedTick >= pause && hasLeader) {
+        if (tick - advancedTick >= pause && hasLeader && !isAdvancing) {
+            isAdvancing = true;
             advancedTick = tick;
             advancedIndex = store.durable();
             tasks.inBackground(this::advance);
@@ -76,7 +79,14 @@ final class RollbackDetector {
 
     private void advance() throws IOException {
         store.advanceGeneration();
-        tasks.execute(this::announce);
+        tasks.execute(this::advanced);
+    }
+
+    /** Votes and reads of old entries wait for this sync, so a slow one is followed by a longer pause. */
+    private void advanced() {
+        isAdvancing = false;
+        advancedTick += PAUSE_PER_SYNC * (ticks - 1 - advancedTick);
+        announce();
     }
 
     /** Followers exchange no other packets. */

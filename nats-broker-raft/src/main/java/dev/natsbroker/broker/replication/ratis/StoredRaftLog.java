@@ -39,6 +39,7 @@ final class StoredRaftLog extends RaftLogBase {
 
     private final LogStore store;
     private final Syncer syncer;
+    private final Candidacy candidacy;
     private final LogPlug plug;
     private final Events events;
     private final NodeTasks tasks;
@@ -57,6 +58,7 @@ final class StoredRaftLog extends RaftLogBase {
             RaftServer.Division division,
             LogStore store,
             Syncer syncer,
+            Candidacy candidacy,
             LogPlug plug,
             long committed,
             Events events,
@@ -65,6 +67,7 @@ final class StoredRaftLog extends RaftLogBase {
         super(division.getMemberId(), () -> committed, division.getRaftServer().getProperties());
         this.store = store;
         this.syncer = syncer;
+        this.candidacy = candidacy;
         this.plug = plug;
         this.events = events;
         this.tasks = tasks;
@@ -233,7 +236,7 @@ final class StoredRaftLog extends RaftLogBase {
     @Override
     public void persistMetadata(RaftStorageMetadata metadata) throws IOException {
         try {
-            store.vote(new Vote(metadata.getTerm(), metadata.getVotedFor().toString()));
+            candidacy.write(new Vote(metadata.getTerm(), metadata.getVotedFor().toString()));
         } catch (IOException e) {
             tasks.fail(e);
             throw e;

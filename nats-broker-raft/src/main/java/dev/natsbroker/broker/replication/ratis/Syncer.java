@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 /** The thread that makes entries durable. Entries that arrive during one fsync are batched for the next. Thread-safe. */
 final class Syncer {
     private static final int SETTLE_TICKS = 10;
+    /** Settling takes a sync, for which entries wait. On a slow disk it must not take more than this share of the time. */
+    private static final int SYNCS_PER_SETTLING = 20;
+
     private static final int STALL_TENTHS = 10;
 
     private record Waiter(long index, CompletableFuture<Long> durable) {}
@@ -92,7 +95,7 @@ final class Syncer {
 
     private void step() throws IOException {
         long settleNanos = group.nanos(SETTLE_TICKS);
-        if (System.nanoTime() - settledNanos >= settleNanos) {
+        if (System.nanoTime() - settledNanos >= Math.max(settleNanos, SYNCS_PER_SETTLING * lastSyncNanos)) {
             onDevice(() -> store.settle(settledIndex == store.durable()));
             settledIndex = store.durable();
             settledNanos = System.nanoTime();

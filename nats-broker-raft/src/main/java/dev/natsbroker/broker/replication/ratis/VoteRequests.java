@@ -1,15 +1,18 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -47,38 +50,93 @@ final class VoteRequests {
 
     /** Waits until the voter replies or the round ends. */
     RequestVoteReplyProto ask(RequestVoteRequestProto request) throws IOException {
-        long call = calls.incrementAndGet();
-        BlockingQueue<RequestVoteReplyProto> reply = new LinkedBlockingQueue<>();
-        open.put(call, reply);
-        try {
-            var numbered = request.getServerRequest().toBuilder().setCallId(call);
-            return await(request.toBuilder().setServerRequest(numbered).build(), reply);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("The election is over");
-        } finally {
-            open.remove(call);
+        try (Round round = begin(List.of(request))) {
+            round.await(
+                    replied -> !replied.isEmpty(),
+                    request.getPreVote() ? Long.MAX_VALUE : group.timeoutNanos(VOTE_TENTHS));
+            RequestVoteReplyProto reply = round.replies.get(voterOf(request));
+            if (reply == null) {
+                throw new IOException("No vote from " + voterOf(request));
+            }
+            if (reply.getShouldShutdown()) {
+                wasToldToShutDown = true;
+                group.isRemoved = true;
+            }
+            return reply;
         }
     }
 
-    /** Retries with backoff, because the voter may just be starting. */
-    private RequestVoteReplyProto await(RequestVoteRequestProto request, BlockingQueue<RequestVoteReplyProto> replies)
-            throws IOException, InterruptedException {
-        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-        int polls = 0;
-        long deadline = System.nanoTime() + group.timeoutNanos(VOTE_TENTHS);
-        while (isCandidate() && (request.getPreVote() || System.nanoTime() - deadline < 0)) {
-            boolean mayAsk = gate.mayAskForVotes();
-            if (mayAsk && (polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1)) {
-                wire.send(Packet.Kind.VOTE, voter, request.toByteArray());
-            }
-            polls = mayAsk ? polls + 1 : 0;
-            RequestVoteReplyProto reply = replies.poll(group.nanos(1) / POLLS_A_TICK, TimeUnit.NANOSECONDS);
-            if (reply != null) {
-                return reply;
+    /** Sends the requests without waiting. */
+    Round begin(List<RequestVoteRequestProto> requests) {
+        Round round = new Round(requests);
+        open.put(round.call, round.arrivals);
+        round.sendIfDue();
+        return round;
+    }
+
+    private static RaftPeerId voterOf(RequestVoteRequestProto request) {
+        return RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+    }
+
+    /** Requests to different voters, and their replies. Owned by the thread that has begun it. */
+    final class Round implements AutoCloseable {
+        private final long call = calls.incrementAndGet();
+        private final List<RequestVoteRequestProto> requests;
+        private final boolean isPreVote;
+        private final BlockingQueue<RequestVoteReplyProto> arrivals = new LinkedBlockingQueue<>();
+        private final Map<RaftPeerId, RequestVoteReplyProto> replies = new HashMap<>();
+        private int polls;
+
+        private Round(List<RequestVoteRequestProto> requests) {
+            this.requests = requests;
+            this.isPreVote = requests.stream().anyMatch(RequestVoteRequestProto::getPreVote);
+        }
+
+        /** Returns when enough voters have replied, the time is over, or the election is. */
+        void await(Predicate<Set<RaftPeerId>> areEnough, long nanos) {
+            long start = System.nanoTime();
+            try {
+                while (!areEnough.test(replies.keySet()) && isRunning() && System.nanoTime() - start < nanos) {
+                    RequestVoteReplyProto reply = arrivals.poll(group.nanos(1) / POLLS_A_TICK, TimeUnit.NANOSECONDS);
+                    if (reply == null) {
+                        sendIfDue();
+                    } else {
+                        replies.put(RaftPeerId.valueOf(reply.getServerReply().getReplyId()), reply);
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         }
-        throw new IOException("No vote from " + voter);
+
+        /** A pre-vote waits for the gate to open. */
+        private boolean isRunning() {
+            return isCandidate() && (isPreVote || gate.mayLead());
+        }
+
+        /** Retries with backoff, because a voter may just be starting. */
+        private void sendIfDue() {
+            boolean mayAsk = isCandidate() && (isPreVote ? gate.mayAskForVotes() : gate.mayLead());
+            if (mayAsk && (polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1)) {
+                requests.stream()
+                        .filter(request -> !replies.containsKey(voterOf(request)))
+                        .forEach(this::send);
+            }
+            polls = mayAsk ? polls + 1 : 0;
+        }
+
+        private void send(RequestVoteRequestProto request) {
+            var numbered = request.getServerRequest().toBuilder().setCallId(call);
+            wire.send(
+                    Packet.Kind.VOTE,
+                    voterOf(request),
+                    request.toBuilder().setServerRequest(numbered).build().toByteArray());
+        }
+
+        @Override
+        public void close() {
+            open.remove(call);
+        }
     }
 
     private boolean isCandidate() {
@@ -91,13 +149,8 @@ final class VoteRequests {
     }
 
     void replied(RequestVoteReplyProto reply) {
-        Queue<RequestVoteReplyProto> waiting =
-                open.remove(reply.getServerReply().getCallId());
+        Queue<RequestVoteReplyProto> waiting = open.get(reply.getServerReply().getCallId());
         if (waiting != null) {
-            if (reply.getShouldShutdown()) {
-                wasToldToShutDown = true;
-                group.isRemoved = true;
-            }
             waiting.add(reply);
         }
     }

@@ -41,7 +41,11 @@ final class MemoryNetwork {
 
     /** Delays what a server sends from now on. */
     void delay(String server, Duration delay) {
-        senders.put(server, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run));
+        sendWith(server, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run));
+    }
+
+    void sendWith(String server, Executor sender) {
+        senders.put(server, sender);
     }
 
     void heal() {

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.replication.ratis;
 
+import dev.natsbroker.broker.disk.DegradedDisk;
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.EntryData;
@@ -69,8 +71,8 @@ final class TestGroup extends GroupOfLogs<TestMember> {
     }
 
     private void open(TestMember member, boolean isBootstrapping) {
-        var consensus =
-                new RatisConsensus(member.name, network.endOf(member.name), member, tuningOf(member), member.disk);
+        Disk disk = new DegradedDisk(member.disk, member.faults);
+        var consensus = new RatisConsensus(member.name, network.endOf(member.name), member, tuningOf(member), disk);
         var membership = new Membership(
                 "group", placeOf(member), initialMembers, isBootstrapping, "s0", member.checkpoint, EntryData.NONE);
         member.open(invariants, listener -> {

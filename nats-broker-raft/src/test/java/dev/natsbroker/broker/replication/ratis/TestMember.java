@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
+import dev.natsbroker.broker.disk.DegradedDisk;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.LogOwner;
 import dev.natsbroker.broker.replication.OperatorLog;
@@ -14,6 +15,7 @@ final class TestMember extends LogOwner implements OperatorLog {
     /** The lines about its own terms as the leader, which any test may cause; not among {@link #lines}. */
     final List<String> leaderChanges = new CopyOnWriteArrayList<>();
 
+    final DegradedDisk.Faults faults = new DegradedDisk.Faults();
     SimulatedDisk disk;
 
     TestMember(String name, long seed) {
