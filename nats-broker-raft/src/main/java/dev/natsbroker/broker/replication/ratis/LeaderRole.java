@@ -12,6 +12,9 @@ final class LeaderRole {
 
     private static final int QUORUM_TENTHS = 15;
     private static final int TRANSFER_TENTHS = 20;
+    /** Two for the last entries, one for a generation that is just being written, and two for the votes. */
+    private static final int TRANSFER_SYNCS = 5;
+
     private static final int RESIGN_TENTHS = 6;
     private static final int ALIVE_TENTHS = 10;
 
@@ -117,11 +120,15 @@ final class LeaderRole {
             return CompletableFuture.failedFuture(rejection(server, "that server is not a voter, or does not respond"));
         }
         changes.intend("it has handed over to server '" + server + "' because " + reason);
-        return ratis.transferLeadership(successor.id(), group.timeoutNanos(TRANSFER_TENTHS))
-                .exceptionally(failure -> {
-                    tasks.execute(this::transferFailed);
-                    throw rejection(server, "that server did not take over, or a membership change is in progress");
-                });
+        return ratis.transferLeadership(successor.id(), transferNanos()).exceptionally(failure -> {
+            tasks.execute(this::transferFailed);
+            throw rejection(server, "that server did not take over, or a membership change is in progress");
+        });
+    }
+
+    /** How long a transfer may take. For any thread. */
+    long transferNanos() {
+        return group.timeoutNanos(TRANSFER_TENTHS) + TRANSFER_SYNCS * syncer.lastSyncNanos();
     }
 
     /** Ratis also reports a failure if a third server has won the election. */

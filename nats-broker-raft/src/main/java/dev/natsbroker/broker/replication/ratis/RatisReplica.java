@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** The owner's facade of a replica: dispatches each call to the right thread and node. Thread-safe. */
 final class RatisReplica implements ReplicatedLog {
     /** Times out a leadership transfer whose node has stopped meanwhile. */
-    private static final int TRANSFER_TENTHS_MAX = 50;
+    private static final int TRANSFER_MARGIN_TENTHS = 30;
 
     private final GroupContext group;
     private final NodeSupervisor supervisor;
@@ -169,7 +169,8 @@ final class RatisReplica implements ReplicatedLog {
                         node.tasks.execute(node.proposals::writeWaiting);
                     }
                 }));
-        return done.orTimeout(group.timeoutNanos(TRANSFER_TENTHS_MAX), TimeUnit.NANOSECONDS);
+        return done.orTimeout(
+                node.leaderRole.transferNanos() + group.timeoutNanos(TRANSFER_MARGIN_TENTHS), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -73,6 +73,10 @@ final class Syncer {
         return Math.max(lastSyncNanos, isBusy ? nowNanos - busySinceNanos : 0);
     }
 
+    long lastSyncNanos() {
+        return lastSyncNanos;
+    }
+
     void stop() {
         isStopped = true;
         wake();

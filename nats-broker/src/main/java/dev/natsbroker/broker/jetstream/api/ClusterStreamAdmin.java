@@ -71,7 +71,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     private CompletableFuture<Long> awaitCreation(
             JetStreamAccount account, StreamConfigRequest request, StreamKey key) {
         return node.attempts()
-                .await(SUCCESSOR_TIMEOUT, () -> catalog().find(key) != null)
+                .await(forWrites(SUCCESSOR_TIMEOUT), () -> catalog().find(key) != null)
                 .thenCompose(exists -> {
                     if (!exists) {
                         return Retries.unavailable();
@@ -138,8 +138,8 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     private CompletableFuture<?> adopt(StreamEntry restored, StreamKey key) {
         return member().adopt(restored)
-                .thenCompose(offered ->
-                        node.attempts().await(ADOPTION_TIMEOUT, () -> catalog().find(key) != null))
+                .thenCompose(offered -> node.attempts()
+                        .await(forWrites(ADOPTION_TIMEOUT), () -> catalog().find(key) != null))
                 .thenRun(() -> {
                     if (!catalog().require(key).created().equals(restored.created())) {
                         throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
@@ -234,6 +234,10 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     private StreamDecisions decisions() {
         return new StreamDecisions(member().meta());
+    }
+
+    private Duration forWrites(Duration timeout) {
+        return member().meta().livePeers().diskPace().allow(timeout);
     }
 
     private Catalog catalog() {

@@ -126,7 +126,7 @@ final class AwaitedStreams {
         @Override
         public long waitNanos(boolean isRequest) {
             return cluster.clusterClock()
-                    .scaled(isRequest ? REQUEST_TIMEOUT : Elections.TIMEOUT)
+                    .scaled(isRequest ? REQUEST_TIMEOUT : cluster.forWrites(Elections.TIMEOUT))
                     .toNanos();
         }
 

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Calls;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.PeerReleases;
@@ -175,8 +176,20 @@ record ClusterContext(
         return server == null ? Retries.unavailable() : replicas.calls().ask(server, call, question, control());
     }
 
+    /** For a call that is answered after a commit, or another sync. */
+    <Q, A> CompletableFuture<A> askToWrite(@Nullable String server, Call<Q, A> call, Q question) {
+        return server == null
+                ? Retries.unavailable()
+                : replicas.calls().ask(server, call, question, control(), forWrites(Calls.TIMEOUT));
+    }
+
+    /** Lengthens a timeout while the disks are slow. */
+    Duration forWrites(Duration timeout) {
+        return livePeers().diskPace().allow(timeout);
+    }
+
     <Q, A> CompletableFuture<A> askMetaLeader(Call<Q, A> call, Q question) {
-        return ask(livePeers().leaderOf(MetaGroup.ID), call, question);
+        return askToWrite(livePeers().leaderOf(MetaGroup.ID), call, question);
     }
 
     /** The assignments of all streams, with the targets of their moves. Callable from any thread. */

@@ -33,7 +33,7 @@ abstract class ClusterOperation<S extends Enum<S> & OperationState<S>> extends S
 
     /** Whether a deadline has passed that counts from the start of the operation. */
     final boolean hasPassed(Duration deadline) {
-        return age().compareTo(cluster.clusterClock().scaled(deadline)) >= 0;
+        return age().compareTo(cluster.clusterClock().scaled(cluster.forWrites(deadline))) >= 0;
     }
 
     final CompletableFuture<S> after(Duration pause, S successor) {
@@ -42,11 +42,15 @@ abstract class ClusterOperation<S extends Enum<S> & OperationState<S>> extends S
 
     /** Repeats a request until it succeeds or times out. It is dropped without a result when the operation has ended. */
     final <T> CompletableFuture<T> insist(Duration timeout, Supplier<CompletableFuture<T>> request) {
-        return cluster.attempts().repeat(timeout, () -> hasEnded() ? new CompletableFuture<>() : request.get());
+        return cluster.attempts()
+                .repeat(cluster.forWrites(timeout), () -> hasEnded() ? new CompletableFuture<>() : request.get());
     }
 
     /** Whether this server's catalog has reached a revision in time. */
     final CompletableFuture<Boolean> awaitCatalog(long revision) {
-        return cluster.attempts().await(CATALOG_TIMEOUT, () -> cluster.catalog().revision() >= revision);
+        return cluster.attempts()
+                .await(
+                        cluster.forWrites(CATALOG_TIMEOUT),
+                        () -> cluster.catalog().revision() >= revision);
     }
 }

@@ -51,7 +51,7 @@ public final class Elections {
     public boolean expectsLeaderOf(long group) {
         Long since = ledAt.get(group);
         return since == null
-                || !cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(TIMEOUT), since);
+                || !cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(cluster.forWrites(TIMEOUT)), since);
     }
 
     /** The leader of a group, unless it seems to have failed and is about to be replaced; otherwise null. */

@@ -133,7 +133,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
         List<String> servers = stayingServers();
         exporting.addAll(servers);
         for (String server : servers) {
-            insist(REQUEST_TIMEOUT, () -> cluster.ask(server, MoveCalls.EXPORT, request))
+            insist(REQUEST_TIMEOUT, () -> cluster.askToWrite(server, MoveCalls.EXPORT, request))
                     .whenComplete((done, failure) -> {
                         exporting.remove(server);
                         if (failure == null) {
@@ -155,7 +155,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
         if (areEnough && exporting.isEmpty()) {
             result.complete(Step.IMPORTING);
         } else if (areEnough) {
-            after(cluster.clusterClock().scaled(STRAGGLER_TIMEOUT), Step.IMPORTING)
+            after(cluster.clusterClock().scaled(cluster.forWrites(STRAGGLER_TIMEOUT)), Step.IMPORTING)
                     .thenAccept(result::complete);
         } else if (exporting.isEmpty()) {
             result.completeExceptionally(

@@ -157,7 +157,8 @@ final class Handovers {
     }
 
     private boolean isOverdue(long sinceNanos) {
-        return cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(SLOW_TIMEOUT), sinceNanos);
+        return cluster.clusterClock()
+                .hasPassed(cluster.clusterClock().scaled(cluster.forWrites(SLOW_TIMEOUT)), sinceNanos);
     }
 
     private boolean reachesQuorumOf(StreamKey key) {

@@ -177,7 +177,8 @@ final class LeaderReturns {
         if (!meta.isLeader() || isClusterChanging()) {
             return CompletableFuture.completedFuture(false);
         }
-        return cluster.ask(leaders.get(group.id()), RETURN, new StepDown.TransferRequest(group.id(), group.home()))
+        return cluster.askToWrite(
+                        leaders.get(group.id()), RETURN, new StepDown.TransferRequest(group.id(), group.home()))
                 .exceptionally(failure -> {
                     cluster.log()
                             .warn("JetStream: group " + group.id() + " has not returned to server '" + group.home()

@@ -74,7 +74,8 @@ final class LeaderWatch {
         read(wantedMode());
         if (isStarting()) {
             reportedAt = cluster.clusterClock().nanoTime();
-        } else if (cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(REPORT_INTERVAL), reportedAt)
+        } else if (cluster.clusterClock()
+                        .hasPassed(cluster.clusterClock().scaled(cluster.forWrites(REPORT_INTERVAL)), reportedAt)
                 && cluster.catalog().isUsed(membership.group())) {
             reportedAt = cluster.clusterClock().nanoTime();
             cluster.log()

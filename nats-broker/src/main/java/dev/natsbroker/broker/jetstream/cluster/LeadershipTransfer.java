@@ -147,8 +147,10 @@ public final class LeadershipTransfer {
         StepDownDecisions.Home home =
                 new StepDownDecisions.Home(streamOwner.membership().group().id(), server);
         return transferGroup(streamOwner, server, REQUESTED)
-                .thenCompose(isServed -> briefly(
-                                cluster.attempts().repeat(HOME_TIMEOUT, () -> cluster.askMetaLeader(CHANGE_HOME, home)))
+                .thenCompose(isServed -> briefly(cluster.attempts()
+                                .repeat(
+                                        cluster.forWrites(HOME_TIMEOUT),
+                                        () -> cluster.askMetaLeader(CHANGE_HOME, home)))
                         .thenApply(over -> isServed));
     }
 
@@ -297,7 +299,7 @@ public final class LeadershipTransfer {
     }
 
     private CompletableFuture<Boolean> awaitSuccessor(GroupMembership membership) {
-        return cluster.attempts().await(TIMEOUT, () -> {
+        return cluster.attempts().await(cluster.forWrites(TIMEOUT), () -> {
             String leader = cluster.livePeers().leaderOf(membership.group().id());
             return leader != null && !leader.equals(cluster.self());
         });

@@ -105,7 +105,7 @@ abstract class MoveStage<S extends Enum<S> & OperationState<S>> extends ClusterO
 
     /** Asks the stream's leader, whose group may have been continued as another during the stage. */
     final <Q, A> CompletableFuture<A> askSource(Call<Q, A> call, Q question) {
-        return cluster.ask(cluster.requireAt(stage).assignment().leaderIn(cluster.livePeers()), call, question);
+        return cluster.askToWrite(cluster.requireAt(stage).assignment().leaderIn(cluster.livePeers()), call, question);
     }
 
     /** Completes when the catalog shows the meta leader's decision, which ends the stage. */

@@ -361,8 +361,8 @@ final class Reconciler {
             return cluster.askMetaLeader(
                             ADOPT,
                             new StreamDecisions.UnplacedStream(cluster.self(), copy.account(), copy.created(), config))
-                    .thenCompose(revision ->
-                            cluster.attempts().await(ADOPTION_TIMEOUT, () -> catalog.revision() >= revision));
+                    .thenCompose(revision -> cluster.attempts()
+                            .await(cluster.forWrites(ADOPTION_TIMEOUT), () -> catalog.revision() >= revision));
         });
     }
 

@@ -168,7 +168,7 @@ final class StepDown extends ClusterOperation<StepDown.Step> {
         GroupRecord group = unused == null ? siblings().spare() : unused;
         return group == null
                 ? Retries.unavailable()
-                : cluster.ask(
+                : cluster.askToWrite(
                         cluster.livePeers().leaderOf(group.id()),
                         TRANSFER_LEADERSHIP,
                         new TransferRequest(group.id(), request.server()));
@@ -192,7 +192,7 @@ final class StepDown extends ClusterOperation<StepDown.Step> {
     private CompletableFuture<Step> awaitMove() {
         stopIfWithdrawn();
         return cluster.attempts()
-                .await(MetaMaintenance.FROZEN_MAX, () -> !isMoving())
+                .await(cluster.forWrites(MetaMaintenance.FROZEN_MAX), () -> !isMoving())
                 .thenApply(hasEnded -> {
                     if (cluster.catalog().require(key).assignment().copy() == request.copy()) {
                         throw JetStreamError.RAFT_GENERAL.toException(

@@ -120,7 +120,7 @@ public final class StreamQueries {
                 .await(SHORT_TIMEOUT, () -> MoveDecisions.Stage.of(catalog.find(key)) == null)
                 .thenCompose(hasArrived -> cluster.attempts()
                         .repeat(
-                                TIMEOUT,
+                                cluster.forWrites(TIMEOUT),
                                 () -> ask(leaderOf(catalog.require(key)), List.of(key), version)
                                         .thenCompose(infos -> Optional.ofNullable(infos.get(key.name()))
                                                 .map(CompletableFuture::completedFuture)
@@ -210,7 +210,7 @@ public final class StreamQueries {
 
     private CompletableFuture<Map<String, String>> ask(
             @Nullable String server, List<StreamKey> streams, String version) {
-        return cluster.ask(server, INFOS, new InfoRequest(streams, catalog.revision(), version))
+        return cluster.askToWrite(server, INFOS, new InfoRequest(streams, catalog.revision(), version))
                 .thenApply(Infos::byName);
     }
 
@@ -257,7 +257,7 @@ public final class StreamQueries {
     private <Q> CompletableFuture<Boolean> askLeader(StreamKey key, Call<Q, Boolean> call, Q question) {
         return cluster.attempts()
                 .repeatWhileUnavailable(
-                        CHANGE_TIMEOUT, () -> cluster.ask(leaderOf(catalog.require(key)), call, question));
+                        CHANGE_TIMEOUT, () -> cluster.askToWrite(leaderOf(catalog.require(key)), call, question));
     }
 
     /** Runs a check, which throws its rejection, on the lane of a stream. */
@@ -278,7 +278,7 @@ public final class StreamQueries {
 
     /** See {@link dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins#offer}. */
     public CompletableFuture<List<RedriveOutcome>> offer(StreamKey key, List<RedriveOffer> offers) {
-        return cluster.ask(leaderOf(catalog.require(key)), OFFER, new Offers(key, offers))
+        return cluster.askToWrite(leaderOf(catalog.require(key)), OFFER, new Offers(key, offers))
                 .thenApply(Outcomes::outcomes);
     }
 

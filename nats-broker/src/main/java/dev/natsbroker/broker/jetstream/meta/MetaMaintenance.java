@@ -135,7 +135,11 @@ public final class MetaMaintenance {
                 .filter(stream -> stream.frozenAt() != 0)
                 .map(stream -> Objects.requireNonNull(MoveDecisions.Stage.of(stream)))
                 .collect(Collectors.toSet());
-        overdue(frozenSince, frozen, clusterClock.scaled(FROZEN_MAX)).forEach(moves::unfreeze);
+        overdue(
+                        frozenSince,
+                        frozen,
+                        clusterClock.scaled(meta.livePeers().diskPace().allow(FROZEN_MAX)))
+                .forEach(moves::unfreeze);
     }
 
     private void endUnusedGroups() {

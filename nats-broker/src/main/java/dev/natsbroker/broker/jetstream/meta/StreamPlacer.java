@@ -219,7 +219,8 @@ final class StreamPlacer {
                 .filter(this::isAlive)
                 .sorted(Comparator.comparing(loads::streamsIn))
                 .toList();
-        if (takesAny && !usable.isEmpty()) {
+        // A new group takes some twenty syncs in a row.
+        if ((takesAny || livePeers.diskPace().isSlow()) && !usable.isEmpty()) {
             return usable.get(0);
         }
         Comparator<String> byLoad = Comparator.comparing(partitions::ledBy).thenComparing(this::streamsLedBy);

@@ -25,7 +25,9 @@ import java.util.function.Function;
  */
 public final class Calls implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /** For a call that is given no other. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(3);
+
     private static final byte QUESTION = 1;
     private static final byte ANSWER = 2;
     private static final byte REJECTION = 3;

@@ -23,6 +23,8 @@ public final class LivePeers {
     private final Map<BootstrapRecord, Long> rescuedAt = new ConcurrentHashMap<>();
     private volatile Set<String> wrongClocks = Set.of();
 
+    private volatile DiskPace diskPace = new DiskPace(0);
+
     /** Starts with no known servers. */
     public LivePeers(ClusterClock clusterClock) {
         this.clusterClock = clusterClock;
@@ -33,6 +35,10 @@ public final class LivePeers {
         Heard before = servers.get(server);
         List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
         servers.put(server, new Heard(heartbeat, usage, clusterClock.nanoTime()));
+        diskPace = DiskPace.of(servers.values().stream()
+                .filter(this::isRecent)
+                .map(each -> each.heartbeat.vitals().syncMillis())
+                .toList());
         if (heartbeat.bootstrapRecord() != null) {
             rescuedAt.merge(heartbeat.bootstrapRecord(), heartbeat.recovery().rescuedAt(), Math::max);
         }
@@ -118,6 +124,11 @@ public final class LivePeers {
     /** Whether a server's disk is slow or fails, or its clock is wrong. */
     public boolean isImpaired(String server) {
         return vitalsOf(server).isImpaired() || wrongClocks.contains(server);
+    }
+
+    /** How slowly the online servers write. */
+    public DiskPace diskPace() {
+        return diskPace;
     }
 
     /** The server that serves a group, or null. */

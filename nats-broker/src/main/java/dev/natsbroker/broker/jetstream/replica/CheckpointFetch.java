@@ -97,7 +97,12 @@ final class CheckpointFetch {
 
     private CompletableFuture<Replacement> fetchManifest(String server, long index, boolean trustsOwn) {
         return context.calls()
-                .ask(server, MANIFEST.about(replica.group()), index, replica.lane(), MANIFEST_TIMEOUT)
+                .ask(
+                        server,
+                        MANIFEST.about(replica.group()),
+                        index,
+                        replica.lane(),
+                        context.livePeers().diskPace().allow(MANIFEST_TIMEOUT))
                 .thenApply(other -> () -> {
                     Manifest own = trustsOwn ? replica.files().manifest() : null;
                     if (own != null && own.mark().index() >= other.mark().index()) {
