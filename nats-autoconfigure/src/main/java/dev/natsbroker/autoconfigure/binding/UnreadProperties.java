@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.binding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -103,7 +104,7 @@ public final class UnreadProperties implements BeanFactoryPostProcessor, SmartLi
 
     /** Only these show the underscore in a key such as {@code DEAD_LETTERS}, and the members of a list's elements. */
     private Stream<String> boundNames() {
-        return Stream.ofNullable(BoundConfigurationProperties.get(context))
+        return Optional.ofNullable(BoundConfigurationProperties.get(context)).stream()
                 .flatMap(bound -> bound.getAll().keySet().stream())
                 .filter(Names.CLIENT::isAncestorOf)
                 .map(Names::show);

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -125,12 +127,24 @@ class UnreadPropertiesTest {
         assertThat(log.getAll()).doesNotContain(WARNING);
     }
 
-    @ConfigurationProperties("nats")
-    record Own(List<String> ownTopics) {}
-
     @ImportAutoConfiguration(NatsAutoConfiguration.class)
-    @EnableConfigurationProperties(Own.class)
+    @EnableConfigurationProperties
     static class Application {
+        /** A local class, for which the annotation processor writes no metadata: that would hide the module's own from other tests. */
+        @Bean
+        static BeanDefinitionRegistryPostProcessor ownProperties() {
+            @ConfigurationProperties("nats")
+            record Own(List<String> ownTopics) {
+                @SuppressWarnings("unused") // read by the binder
+                public List<String> getOwnTopics() {
+                    return ownTopics;
+                }
+            }
+
+            var definition = new RootBeanDefinition(Own.class, () -> new Own(new ArrayList<>()));
+            return registry -> registry.registerBeanDefinition("own", definition);
+        }
+
         @Bean
         @ConditionalOnProperty("nats.feature")
         String greeting(@Value("${nats.greeting}") String greeting) {
