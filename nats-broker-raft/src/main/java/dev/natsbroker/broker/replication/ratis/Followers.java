@@ -68,7 +68,7 @@ final class Followers {
 
     /** Whether a majority of the members has written more than this server, and responds within {@code nanos}. */
     boolean hasQuickMajority(long nanos) {
-        long quick = voters().filter(voter -> voter.matched() > store.durable() && voter.writesWithin(nanos))
+        long quick = voters().filter(voter -> voter.isAheadOfLeadersDisk() && voter.writesWithin(nanos))
                 .count();
         return 2 * quick > ratis.members().size();
     }

@@ -170,6 +170,13 @@ final class PipelinedAppender extends ThreadlessAppender {
         return Math.max(batching.usualNanos(), oldest == null ? 0 : nowNanos - oldest.nanos());
     }
 
+    /** Whether it has entries that the leader has not written yet, or gets no more until then. */
+    boolean isAheadOfLeadersDisk() {
+        LogIndex log = store.logIndex();
+        return matched() > store.durable()
+                || (matched() == lastToSend(log) && matched() < log.last().index());
+    }
+
     /** Whether the follower has written its last entries within {@code nanos}, and is not late with any other reply. */
     boolean writesWithin(long nanos) {
         return lastWriteNanos < nanos && answerNanos(System.nanoTime()) < nanos && group.nanos(silentTicks) < nanos;

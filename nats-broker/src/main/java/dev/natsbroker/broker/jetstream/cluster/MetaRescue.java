@@ -323,7 +323,7 @@ public final class MetaRescue {
         if (log.leader() != null || cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
             pause = REPORT_AFTER;
             since = cluster.clusterClock().nanoTime();
-        } else if (cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(pause), since)) {
+        } else if (cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(cluster.forWrites(pause)), since)) {
             pause = REPORT_INTERVAL;
             since = cluster.clusterClock().nanoTime();
             String voters =
