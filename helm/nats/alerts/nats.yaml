@@ -48,6 +48,13 @@ groups:
         annotations:
           summary: Server {{ $labels.instance }} lacks a gateway or leaf node connection
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsServerDegraded
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"disk_slow|clock_wrong|link_flapping"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} reports a slow disk, a wrong clock or a link that keeps breaking
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsNoMetaLeader
         expr: sum without (severity) (nats_broker_findings{job="nats",kind="meta_no_leader",severity="problem"}) > 0
         for: 2m
@@ -84,7 +91,7 @@ groups:
           summary: Server {{ $labels.instance }} leads a partition with far more than its share of the messages
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsStoreProblem
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"store_failed|stream_failed|takeover_incomplete|disk_space",severity="problem"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"store_failed|stream_failed|takeover_incomplete|disk_space|disk_failing",severity="problem"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:

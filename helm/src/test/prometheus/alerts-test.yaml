@@ -71,6 +71,17 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsLinkMissing"}', value: 3}]
+  - name: ServerDegraded
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="disk_slow",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="clock_wrong",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="link_flapping",severity="problem"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsServerDegraded"}', value: 3}]
   - name: NoMetaLeader
     interval: 1m
     input_series:

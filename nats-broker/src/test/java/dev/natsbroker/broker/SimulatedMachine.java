@@ -13,6 +13,7 @@ import dev.natsbroker.broker.server.service.Interceptors;
 import dev.natsbroker.broker.server.service.Machine;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.simulation.SimulatedHost;
+import dev.natsbroker.broker.vitals.HeapUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
@@ -63,6 +64,11 @@ public final class SimulatedMachine extends Machine {
     @Override
     public ProcessStats process() {
         return new ProcessStats(() -> 0, () -> 0, () -> 1, () -> 0);
+    }
+
+    @Override
+    public HeapUse heap() {
+        return new HeapUse(1, () -> 0, () -> 0);
     }
 
     @Override

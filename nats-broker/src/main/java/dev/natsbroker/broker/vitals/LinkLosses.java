@@ -32,6 +32,9 @@ public final class LinkLosses {
     /** Servers that dial each other close their duplicate connections within this time. */
     private static final Duration SETTLING = Duration.ofSeconds(2);
 
+    /** The route that replaces a duplicate is on its way already, whereas a lost one is dialed after a second. */
+    private static final Duration REPLACING = Duration.ofMillis(500);
+
     private static final int DISCONNECTED_MAX = 1024;
 
     /** The kinds of links. */
@@ -57,7 +60,7 @@ public final class LinkLosses {
 
     private record Key(Kind kind, String serverId, String name) {}
 
-    private record Loss(long at, String reason) {}
+    private record Loss(long at, String reason, boolean mayBeDuplicate) {}
 
     private static final class History {
         private final Deque<Loss> last = new ArrayDeque<>(FLAPS);
@@ -82,21 +85,21 @@ public final class LinkLosses {
             History history = links.computeIfAbsent(key, first -> new History());
             disconnected.remove(key);
             history.connections++;
-            confirmLoss(kind, history);
+            confirmLoss(kind, history, now);
             return new Established(key, history, now);
         } finally {
             lock.unlock();
         }
     }
 
-    private void confirmLoss(Kind kind, History history) {
+    private void confirmLoss(Kind kind, History history, long now) {
         Loss loss = history.unconfirmed;
-        if (loss != null) {
+        history.unconfirmed = null;
+        if (loss != null && !(loss.mayBeDuplicate && now - loss.at < REPLACING.toNanos())) {
             if (history.last.size() == FLAPS) {
                 history.last.removeFirst();
             }
             history.last.addLast(loss);
-            history.unconfirmed = null;
             history.count++;
             totals.merge(kind, 1L, Long::sum);
         }
@@ -159,10 +162,10 @@ public final class LinkLosses {
             lock.lock();
             try {
                 history.connections--;
-                boolean mayBeDuplicate =
-                        key.kind == Kind.ROUTE && history.connections > 0 && now - since < SETTLING.toNanos();
-                if (failure != null && !mayBeDuplicate && earlierLosses == history.count) {
-                    history.unconfirmed = new Loss(now, failure);
+                boolean mayBeDuplicate = key.kind == Kind.ROUTE && now - since < SETTLING.toNanos();
+                boolean isCounted = earlierLosses != history.count;
+                if (failure != null && !isCounted && !(mayBeDuplicate && history.connections > 0)) {
+                    history.unconfirmed = new Loss(now, failure, mayBeDuplicate);
                 }
                 if (history.connections == 0) {
                     noteDisconnected(key);

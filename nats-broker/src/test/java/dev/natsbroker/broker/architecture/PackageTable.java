@@ -259,8 +259,15 @@ final class PackageTable {
                         "routing"));
         row("monitoring.refusals", "lane", "runtime");
         monitoringRow("monitoring");
+        monitoringRow("monitoring.vitals", "monitoring");
         monitoringRow("monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
-        monitoringRow("monitoring.findings", "monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
+        monitoringRow(
+                "monitoring.findings",
+                "monitoring.vitals",
+                "monitoring.jetstream",
+                "monitoring",
+                "jetstream.peer",
+                "operation");
         monitoringRow(
                 "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.findings", "monitoring.jetstream", "monitoring");

@@ -303,6 +303,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         } else {
             leadership.leaveMetaToHub();
             leadership.leaveToCompleteReplicas();
+            leadership.leaveToQuickDisks();
         }
     }
 

@@ -62,7 +62,10 @@ final class HealthyServers {
             history.isOutageCounted = false;
         }
         history.run = run;
-        if (heard == null || !isSameRun || heard.isRepairing()) {
+        if (heard == null
+                || !isSameRun
+                || heard.isRepairing()
+                || cluster.livePeers().isImpaired(name)) {
             history.healthySince = cluster.clusterClock().nanoTime();
         } else if (cluster.clusterClock().hasPassed(history.waitTime().plus(PROBATION), history.healthySince)) {
             history.failures = 0;

@@ -10,10 +10,12 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.PeerVitals;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.vitals.SyncTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,9 @@ public final class LeadershipTransfer {
 
     /** Outlasts the election of a meta leader. */
     private static final Duration HOME_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Between attempts to leave a slow disk: one that fails has stopped the streams in vain. */
+    private static final Duration SLOW_DISK_PAUSE = Duration.ofSeconds(15);
 
     private static final Call<StepDownDecisions.Home, Long> CHANGE_HOME =
             new Call<>("change-home", StepDownDecisions.Home.class, Long.class);
@@ -70,6 +76,7 @@ public final class LeadershipTransfer {
     private @Nullable LeaderTerm endingTerm;
 
     private Set<ReplicatedStreamOwner> incomplete = Set.of();
+    private long leftSlowDiskAt;
     private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
 
     /**
@@ -91,6 +98,7 @@ public final class LeadershipTransfer {
         this.metaMembership = metaMembership;
         this.onChange = onChange;
         this.review = review;
+        this.leftSlowDiskAt = cluster.clusterClock().nanoTime();
     }
 
     void start(StepDownDecisions decisions) {
@@ -222,25 +230,28 @@ public final class LeadershipTransfer {
     /** Transfers every leadership for which there is a successor. Never fails. */
     CompletableFuture<?> resignAll(Departure departure) {
         if (resigning.isDone()) {
-            List<CompletableFuture<?>> all = new ArrayList<>();
-            for (ReplicatedStreamOwner streamOwner :
-                    List.copyOf(streamOwners.led().values())) {
-                List<String> successors = streamOwner.membership().successors();
-                if (!successors.isEmpty()) {
-                    all.add(transferLeadership(
-                            streamOwner, successors.get(all.size() % successors.size()), departure.reason));
-                }
-            }
-            if (meta.isLeader()) {
-                metaSuccessors().stream()
-                        .findFirst()
-                        .map(server -> transferMeta(server, departure.reason))
-                        .ifPresent(all::add);
-            }
-            resigning = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                    .exceptionally(failure -> null);
+            resign(departure.reason, cluster.livePeers()::bestOf);
         }
         return resigning;
+    }
+
+    /** @param choice selects among the servers that can take over a group */
+    private void resign(String reason, UnaryOperator<List<String>> choice) {
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        for (ReplicatedStreamOwner streamOwner : List.copyOf(streamOwners.led().values())) {
+            List<String> successors = choice.apply(streamOwner.membership().successors());
+            if (!successors.isEmpty()) {
+                all.add(transferLeadership(streamOwner, successors.get(all.size() % successors.size()), reason));
+            }
+        }
+        if (meta.isLeader()) {
+            choice.apply(metaSuccessors()).stream()
+                    .findFirst()
+                    .map(server -> transferMeta(server, reason))
+                    .ifPresent(all::add);
+        }
+        resigning =
+                CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).exceptionally(failure -> null);
     }
 
     /**
@@ -272,6 +283,25 @@ public final class LeadershipTransfer {
                         .ifPresent(server -> transferLeadership(streamOwner, server, "its own replica is incomplete"));
             }
         }
+    }
+
+    /** A leader whose disk is slow holds up its streams, whereas the majority does without a slow follower. */
+    void leaveToQuickDisks() {
+        if (!resigning.isDone()
+                || !cluster.livePeers().vitalsOf(cluster.self()).isDiskSlow()
+                || !cluster.clusterClock().hasPassed(SLOW_DISK_PAUSE, leftSlowDiskAt)) {
+            return;
+        }
+        leftSlowDiskAt = cluster.clusterClock().nanoTime();
+        resign(
+                "its disk is slow",
+                successors -> successors.stream().filter(this::hasQuickDisk).toList());
+    }
+
+    /** Disks that have become slow together are not all reported at the same time. */
+    private boolean hasQuickDisk(String server) {
+        PeerVitals vitals = cluster.livePeers().vitalsOf(server);
+        return !cluster.livePeers().isImpaired(server) && vitals.syncMillis() < SyncTimes.SLOW.toMillis() / 2;
     }
 
     private List<String> metaSuccessors() {
@@ -334,7 +364,7 @@ public final class LeadershipTransfer {
         if (successors.isEmpty()) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected");
         }
-        return successors;
+        return cluster.livePeers().bestOf(successors);
     }
 
     private boolean suits(String server, Placement wanted) {

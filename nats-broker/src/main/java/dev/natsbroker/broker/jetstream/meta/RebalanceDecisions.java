@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param meta the inputs of the decisions
  */
 public record RebalanceDecisions(MetaContext meta) {
+    private static final String IMPAIRED = "has a slow or failing disk, or a wrong clock";
+
     /** A new plan; fails with the reason if the cluster is changing. Decides nothing. */
     public Rebalance plan() {
         if (latest().isRunning()) {
@@ -25,6 +27,9 @@ public record RebalanceDecisions(MetaContext meta) {
             if (!meta.livePeers().isStaying(server)) {
                 throw refusal("server '" + server
                         + "' is offline, shutting down or out of space: bring it back, or remove it");
+            }
+            if (isWorseThanOthers(server)) {
+                throw refusal("server '" + server + "' " + IMPAIRED + ": see its findings");
             }
         }
         if (meta.catalog().hasServerWithoutHomes(meta.livePeers())) {
@@ -36,6 +41,11 @@ public record RebalanceDecisions(MetaContext meta) {
             }
         }
         return new RebalancePlanner(meta).plan();
+    }
+
+    private boolean isWorseThanOthers(String server) {
+        Set<String> members = meta.catalog().serverNames(false);
+        return members.contains(server) && !meta.livePeers().bestOf(members).contains(server);
     }
 
     /** Fails unless this is the plan that the operator has confirmed. */
@@ -66,11 +76,16 @@ public record RebalanceDecisions(MetaContext meta) {
     /** The running or the last rebalance. */
     public Rebalance status() {
         Rebalance.Step step = latest().current();
-        String absent = step == null ? null : absentServerOf(step);
-        return absent == null
-                ? latest()
-                : latest().waitingFor(
-                                "waits for server '" + absent + "', which is offline, shutting down or out of space");
+        String obstacle = step == null ? null : obstacleTo(step);
+        return obstacle == null ? latest() : latest().waitingFor(obstacle);
+    }
+
+    private @Nullable String obstacleTo(Rebalance.Step step) {
+        String absent = absentServerOf(step);
+        if (absent != null) {
+            return "waits for server '" + absent + "', which is offline, shutting down or out of space";
+        }
+        return isWorseThanOthers(step.to()) ? "waits for server '" + step.to() + "', which " + IMPAIRED : null;
     }
 
     /** A removed server is not waited for. */
@@ -106,8 +121,7 @@ public record RebalanceDecisions(MetaContext meta) {
         }
         StreamRecord stream = streamOf(step);
         return stream == null
-                || stream.move() == null
-                        && (step.progress() == Rebalance.Progress.MOVING || absentServerOf(step) == null);
+                || stream.move() == null && (step.progress() == Rebalance.Progress.MOVING || obstacleTo(step) == null);
     }
 
     /** Begins the next move, or notes the end of the current one. */

@@ -101,6 +101,7 @@ final class StreamPlacer {
                 .sorted(Comparator.comparing((ServerRecord server) -> !livePeers.isStaying(server.name()))
                         .thenComparing(
                                 server -> Integer.toUnsignedLong(request.keep().indexOf(server.name())))
+                        .thenComparing(server -> livePeers.isImpaired(server.name()))
                         .thenComparing(server -> partitions.heldBy(server.name()))
                         .thenComparing(loads::streamsOn))
                 .forEach(server -> clusters.computeIfAbsent(server.profile().cluster(), name -> new ArrayList<>())
@@ -217,21 +218,24 @@ final class StreamPlacer {
         List<GroupRecord> usable = catalog.groups().values().stream()
                 .filter(group -> group.servers().equals(stores.keySet()) || takesAny && isAsGood(group, chosen.get(0)))
                 .filter(this::isAlive)
-                .sorted(Comparator.comparing(loads::streamsIn))
+                .sorted(Comparator.comparing((GroupRecord group) -> livePeers.isImpaired(group.home()))
+                        .thenComparing(loads::streamsIn))
                 .toList();
         // A new group takes some twenty syncs in a row.
         if ((takesAny || livePeers.diskPace().isSlow()) && !usable.isEmpty()) {
             return usable.get(0);
         }
-        Comparator<String> byLoad = Comparator.comparing(partitions::ledBy).thenComparing(this::streamsLedBy);
+        Comparator<String> bestFirst = Comparator.comparing(livePeers::isImpaired)
+                .thenComparing(partitions::ledBy)
+                .thenComparing(this::streamsLedBy);
         String home = Collections.min(
                 stores.keySet(),
                 Comparator.comparing((String server) -> !livePeers.isStaying(server))
-                        .thenComparing(byLoad)
+                        .thenComparing(bestFirst)
                         .thenComparing(this::groupsLedBy));
         boolean hasEnough = isCrowded || usable.size() >= Math.max(chosen.size(), lanes);
         for (GroupRecord group : usable) {
-            if (byLoad.compare(group.home(), home) <= 0 && (hasEnough || loads.streamsIn(group) == 0)) {
+            if (bestFirst.compare(group.home(), home) <= 0 && (hasEnough || loads.streamsIn(group) == 0)) {
                 return group;
             }
         }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.peer;
 
 import dev.natsbroker.broker.jetstream.model.Usage;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -129,6 +130,12 @@ public final class LivePeers {
     /** How slowly the online servers write. */
     public DiskPace diskPace() {
         return diskPace;
+    }
+
+    /** Those of these servers that are not impaired; all of them if there is none. */
+    public List<String> bestOf(Collection<String> names) {
+        List<String> well = names.stream().filter(name -> !isImpaired(name)).toList();
+        return well.isEmpty() ? List.copyOf(names) : well;
     }
 
     /** The server that serves a group, or null. */

@@ -4,11 +4,13 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.vitals.Symptom;
+import dev.natsbroker.broker.monitoring.vitals.VitalChecks;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.Comparator;
 
-/** Checks the process, and the limits of connections. */
+/** Checks the process, its vital signs, and the limits of connections. */
 record ServerChecks(Inspection inspection) {
 
     void run() {
@@ -29,6 +31,7 @@ record ServerChecks(Inspection inspection) {
                     .remedy("Give it more memory, or lower max_memory_store and max_pending, and restart it."));
         }
         heap(view);
+        new VitalChecks(view).symptoms().forEach(this::report);
         unclustered(view);
         connections(
                 inspection.server(),
@@ -40,6 +43,32 @@ record ServerChecks(Inspection inspection) {
                     account.connections() + account.elsewhere().total(),
                     account.limits().maxConnections());
         }
+    }
+
+    private void report(Symptom symptom) {
+        FindingSeverity severity = symptom.isProblem() ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
+        Finding finding = Affected.server(symptom.server())
+                .part(symptom.part())
+                .finding(severity, kindOf(symptom), "")
+                .titled(symptom.title())
+                .because(symptom.cause())
+                .remedy(symptom.remedy())
+                .last(symptom.last());
+        if (finding.kind() == FindingKind.DISK_FAILING) {
+            inspection.addImpairment(finding);
+        } else {
+            inspection.add(finding);
+        }
+    }
+
+    private static FindingKind kindOf(Symptom symptom) {
+        return switch (symptom.kind()) {
+            case DISK_FAILING -> FindingKind.DISK_FAILING;
+            case DISK_SLOW -> FindingKind.DISK_SLOW;
+            case LINK_FLAPPING -> FindingKind.LINK_FLAPPING;
+            case CLOCK_WRONG -> FindingKind.CLOCK_WRONG;
+            case HEAP_FULL -> FindingKind.SERVER_HEAP;
+        };
     }
 
     private void heap(BrokerView view) {

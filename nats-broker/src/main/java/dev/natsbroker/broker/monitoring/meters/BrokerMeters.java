@@ -39,6 +39,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         bindClients(meters, view.clients());
         bindRefusals(meters, view.refusals());
         bindCertificates(meters);
+        new VitalMeters(view, meters).bind();
         new ThrottleMeters(registry).bind(view);
         FindingMeters findings = new FindingMeters(view, registry);
         removals.add(findings::close);

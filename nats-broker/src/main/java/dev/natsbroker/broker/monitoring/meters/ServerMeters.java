@@ -5,6 +5,7 @@ import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.vitals.LinkLosses;
 import java.util.Collection;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -13,9 +14,9 @@ import java.util.stream.Stream;
 record ServerMeters(ServersView view, MeterGroup meters) {
 
     void bind() {
-        bind("route", () -> view.routes(false).stream().map(RouteFigures::connection));
-        bind("gateway", () -> gateways(view.gateways(false)));
-        bind("leafnode", () -> view.leafNodes(false).stream().map(LeafFigures::connection));
+        bind(LinkLosses.Kind.ROUTE, () -> view.routes(false).stream().map(RouteFigures::connection));
+        bind(LinkLosses.Kind.GATEWAY, () -> gateways(view.gateways(false)));
+        bind(LinkLosses.Kind.LEAFNODE, () -> view.leafNodes(false).stream().map(LeafFigures::connection));
         meters.gauge(
                 "missing",
                 "Configured or recently lost servers without a route",
@@ -30,9 +31,13 @@ record ServerMeters(ServersView view, MeterGroup meters) {
                 gateways.inbound().values().stream().flatMap(Collection::stream));
     }
 
-    private void bind(String kind, Supplier<Stream<PeerFigures>> connections) {
-        MeterGroup ofKind = meters.tagged("kind", kind);
+    private void bind(LinkLosses.Kind kind, Supplier<Stream<PeerFigures>> connections) {
+        MeterGroup ofKind = meters.tagged("kind", kind.label());
         TrafficTotal total = new TrafficTotal(connections);
+        ofKind.counter(
+                "lost",
+                "Links that broke and came back while both servers ran",
+                () -> view.statistics().losses().total(kind));
         ofKind.gauge(
                 "connections",
                 "Open connections to other servers",

@@ -108,7 +108,7 @@ class ExpiredDuringAStopTest {
                 .containsExactly("expired", "expired", "expired");
 
         // when
-        survivor.clockError = Duration.ofHours(1);
+        world.runFor(Duration.ofHours(1));
 
         // then
         assertThat(firstResponses(survivor)).hasSize(3).allMatch(response -> response.hasStatus(503));

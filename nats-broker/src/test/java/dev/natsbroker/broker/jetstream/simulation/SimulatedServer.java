@@ -67,6 +67,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -141,7 +142,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         this.streamThread = new BusyThread(new SimulatedThread(world, this));
         this.leaders = new HeardLeaders(world);
         this.ofClient = router(0);
-        this.clockError = Duration.ofHours(world.random.nextInt(8) == 0 ? world.random.nextInt(-3, 4) : 0);
+        Duration randomError = Duration.ofHours(world.random.nextInt(8) == 0 ? world.random.nextInt(-3, 4) : 0);
+        this.clockError = Objects.requireNonNullElse(world.clockErrorAtStart, randomError);
         this.control = Lane.on(new SimulatedThread(world, this), "control", this, failure -> {
             throw new AssertionError("The control lane of " + name + " failed", failure);
         });
@@ -165,7 +167,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 options,
                 List.of(streamThread),
                 List.of(new RouterPublishers(router(1))),
-                this,
+                clock,
                 world.random,
                 this,
                 JetStreamInterceptor.NONE,
@@ -179,7 +181,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 intake,
                 lanes,
                 false,
-                this,
+                clock,
                 world.random,
                 this,
                 disk,
@@ -203,7 +205,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
             ApiContext context = new ApiContext(
-                    control, intake, control, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
+                    control, intake, control, clock, new Nuid(world.random)::next, this, options, name, "2.15.1");
             new JetStreamApi(context, publishers::of, node, sender -> PublishRights.ALL)
                     .serve(account, engine.enable(account, world.accountLimits).join());
             control.atBatchEnd(publishers::flush);

@@ -23,11 +23,13 @@ final class SpreadStreams {
     final List<String> names;
 
     SpreadStreams(long seed, int servers, int streams) {
-        this.cluster = new ClusterSimulation(seed, List.of(servers)).found();
+        this.cluster = new ClusterSimulation(seed, List.of(servers));
         this.world = cluster.world;
         this.client = cluster.client;
         this.names =
                 IntStream.range(0, streams).mapToObj(number -> "s" + number).toList();
+        world.clockErrorAtStart = Duration.ZERO; // leaders avoid a wrong clock
+        cluster.found();
         world.failsTransfers = false;
         world.runFor(Duration.ofSeconds(2));
         names.forEach(name -> client.insist("STREAM.CREATE." + name, configOf(name, ""), any -> true));

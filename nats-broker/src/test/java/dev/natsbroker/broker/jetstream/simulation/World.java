@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The time, the chance and the servers of a simulation. Everything that happens is an event in one queue. */
 final class World implements ClusterClock {
@@ -52,6 +53,10 @@ final class World implements ClusterClock {
 
     /** The option of all servers. */
     boolean returnsLeaders = true;
+
+    /** Of the servers that start from now on; null for a random one. */
+    @Nullable
+    Duration clockErrorAtStart;
 
     /** The least time that the commit of a block takes. */
     Duration commitDelay = Duration.ZERO;

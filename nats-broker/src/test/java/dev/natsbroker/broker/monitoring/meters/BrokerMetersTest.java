@@ -38,6 +38,8 @@ class BrokerMetersTest {
                         name -> !name.startsWith("nats.broker.findings[") && !name.startsWith("nats.broker.refusals["))
                 .containsExactlyInAnyOrder(
                         "nats.broker.connections[]",
+                        "nats.broker.heap.live.bytes[]",
+                        "nats.broker.heap.max.bytes[]",
                         "nats.broker.connections.accepted[]",
                         "nats.broker.subscriptions[]",
                         "nats.broker.certificate.expiry.seconds[tag(port=client)]",
