@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.config.HttpProxyOptions;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.transport.HttpTunnel;
 import dev.natsbroker.broker.transport.Network;
@@ -19,6 +20,9 @@ public final class Dialer {
     private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** Keeps two servers that lose their connection from dialing each other at the same time. */
     private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A server that starts or restarts has opened its port by then. */
+    private static final long RESTART_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -58,6 +62,7 @@ public final class Dialer {
     private final long reconnectNanos;
     private boolean hasBackoff;
     private int attempts;
+    private long waitedNanos;
     private boolean isBusy;
     /** The timer of the next attempt, if one is scheduled. */
     private Timers.@Nullable Timer pause;
@@ -144,6 +149,7 @@ public final class Dialer {
     private void succeeded() {
         isBusy = false;
         attempts = 0;
+        waitedNanos = 0;
     }
 
     private void retry(String why) {
@@ -153,8 +159,14 @@ public final class Dialer {
             long pause = hasBackoff
                     ? Math.min(BACKOFF_MAX_NANOS, reconnectNanos << Math.min(attempts - 1, 10))
                     : reconnectNanos;
+            waitedNanos += pause;
             start(pause + random.nextLong(JITTER_NANOS));
         }
+    }
+
+    /** How to log a failed attempt: it is no error as long as the other server may only be restarting. */
+    public Level levelOfFailure() {
+        return waitedNanos < RESTART_NANOS ? Level.INFO : Level.ERROR;
     }
 
     /** Stops dialing permanently. */

@@ -107,7 +107,7 @@ final class RemoteCluster extends ServerPool {
         String text = "Error connecting to " + (isConfigured ? "explicit" : "implicit") + " gateway \"" + name + "\" ("
                 + url() + ") at attempt " + attempts + ": " + why;
         if (isConfigured || attempts == 1) {
-            gateways.log().error(text);
+            gateways.log().write(dialer().levelOfFailure(), text);
         } else {
             gateways.log().debug(text);
         }

@@ -219,8 +219,10 @@ final class LeafRemote extends ServerPool {
     protected boolean reportFailure(int attempts, String why) {
         nodes.host()
                 .log()
-                .error("Error trying to connect as leafnode to remote server \"" + url() + "\" (attempt " + attempts
-                        + "): " + why);
+                .write(
+                        dialer().levelOfFailure(),
+                        "Error trying to connect as leafnode to remote server \"" + url() + "\" (attempt " + attempts
+                                + "): " + why);
         return true;
     }
 }

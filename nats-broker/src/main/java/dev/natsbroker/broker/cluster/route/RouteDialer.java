@@ -74,7 +74,7 @@ final class RouteDialer implements Dialer.Target {
         boolean goesOn = attempts < attemptsMax;
         String text = "Error trying to connect to route (attempt " + attempts + "): " + why;
         if (request.isConfigured() || attempts == 1 && request.resolved() == null) {
-            routes.log().error(text);
+            routes.log().write(dialer.levelOfFailure(), text);
         } else {
             routes.log().debug(text);
         }
