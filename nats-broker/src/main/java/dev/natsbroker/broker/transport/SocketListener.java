@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
@@ -107,6 +108,15 @@ public final class SocketListener implements AutoCloseable {
                 acceptor.accept(channel, loop);
                 channel.config().setAutoRead(true);
             }
+        }
+
+        /** Health checks do not wait for the start, and a long one would collect their sockets. */
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelInputShutdownEvent && !started.isDone()) {
+                context.close();
+            }
+            context.fireUserEventTriggered(event);
         }
 
         @Override

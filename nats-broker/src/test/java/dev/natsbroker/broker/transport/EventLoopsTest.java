@@ -19,6 +19,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -85,6 +87,18 @@ class EventLoopsTest {
 
             // then
             assertThat(client.readUntilClosed()).isEqualTo("last words");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldCloseAProbeThatHasEndedBeforeThePortAccepts() {
+        try (EventLoops loops = new EventLoops("starting", 1, true, BrokerClock.system(), new Random(1));
+                SocketListener port = SocketListener.bind("127.0.0.1", 0, loops, (channel, loop) -> {});
+                RawClient probe = RawClient.dial(port.address().getPort())) {
+            probe.shutdownOutput();
+
+            probe.expectClosed();
         }
     }
 
