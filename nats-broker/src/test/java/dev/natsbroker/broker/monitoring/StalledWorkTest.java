@@ -2,8 +2,15 @@ package dev.natsbroker.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.Await;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -114,5 +121,50 @@ class StalledWorkTest extends ConsumerScenarioFixture {
 
         String last = server.expect("warning consumer_missed").path("last").asString();
         assertThat(Instant.parse(last)).isEqualTo(MonitoredBroker.START);
+    }
+
+    @Test
+    void shouldFindAStreamThatCommitsNothingButNotAnIdleOne() {
+        AtomicReference<CompletableFuture<Boolean>> syncs =
+                new AtomicReference<>(CompletableFuture.completedFuture(true));
+        server.restartOn(beforeEachSync(Disk.class, disk, () -> syncs.get().join()));
+        server.stream("S", "");
+        server.expectHealthy();
+        server.pass(31);
+        server.publish("S", 1);
+        assertThat(findings()).doesNotContain("work_stalled");
+
+        syncs.set(new CompletableFuture<>());
+        try {
+            server.client().send("PUB S unread 1\r\nx\r\n");
+            Await.until("the finding", () -> {
+                server.pass(10);
+                return findings().contains("Stream S gets messages and stores none");
+            });
+        } finally {
+            syncs.get().complete(true);
+        }
+
+        server.publish("S", 1);
+        assertThat(findings()).doesNotContain("work_stalled");
+    }
+
+    private String findings() {
+        return server.broker().get("/findingsz").body();
+    }
+
+    private static <T> T beforeEachSync(Class<T> type, T target, Runnable action) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("force")) {
+                        action.run();
+                    }
+                    try {
+                        Object result = method.invoke(target, arguments);
+                        return result instanceof DiskFile file ? beforeEachSync(DiskFile.class, file, action) : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
     }
 }

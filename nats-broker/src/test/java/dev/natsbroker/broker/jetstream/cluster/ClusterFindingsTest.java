@@ -8,8 +8,11 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.runtime.Await;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -276,5 +279,39 @@ class ClusterFindingsTest {
         cluster.start("S3");
         expectNothing();
         assertThat(app.serversOf("jobs")).containsExactlyInAnyOrder("S1", "S2", "S4");
+    }
+
+    @Test
+    void shouldSayThatItIsCutOffAndNotCallTheStreamsOfOthersDead() throws IOException {
+        app.create("near", 1, "'placement':{'tags':['is:S1']}");
+        createOnS3("far");
+        try (Socket refusing = new Socket()) {
+            refusing.bind(new InetSocketAddress("127.0.0.1", 0));
+            cluster.stop("S3");
+            cluster.await("a meta leader that all will reach", () -> {
+                operator.api("META.LEADER.STEPDOWN", "{'placement':{'preferred':'S2'}}");
+                return cluster.page("S2", "/jsz")
+                        .at("/meta_cluster/leader")
+                        .asString("")
+                        .equals("S2");
+            });
+            cluster.start(
+                    "S3",
+                    "cluster { name: C1, listen: '127.0.0.1:-1', advertise: '127.0.0.1:%d', routes: ['%s'] }"
+                            .formatted(
+                                    refusing.getLocalPort(),
+                                    cluster.server("S2").clusterUri()));
+
+            expect("S1", "Server S1 is cut off from S3", "Repair the network between the two");
+            cluster.await(
+                    "no dead stream",
+                    () -> remedies("S1", "").keySet().stream()
+                            .noneMatch(title -> title.endsWith("has no leader") || title.endsWith("is down")));
+
+            cluster.connect("S2").publish("far", 4, 4);
+            cluster.stop("S2");
+            expect("S3", "Server S3 is cut off from S1", "Check the network of S3");
+            expect("S3", "Stream near cannot be reached from S3", "Check the network of S3");
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +43,21 @@ class ClusterChecksTest {
                         assertThat(finding.title()).isEqualTo("Server old runs release 0." + release);
                         assertThat(finding.remedy()).contains("Stop all servers", "release by release");
                     });
+        }
+    }
+
+    @Test
+    void shouldBlameItselfIfItMissesItsOwnHeartbeats() {
+        try (MonitoredBroker broker = MonitoredBroker.start()) {
+            Inspection inspection = new Inspection(broker.view(), "");
+            Map<String, Duration> silent =
+                    Map.of(broker.view().serverName(), Duration.ofSeconds(5), "other", Duration.ofSeconds(5));
+            AssetInventory inventory =
+                    new AssetInventory(Map.of(), Map.of(), List.of(), silent, Set.of(), AssetInventory.Reach.COMPLETE);
+
+            new ClusterChecks(inspection, ClusterFigures.UNFOUNDED, inventory).run();
+
+            assertThat(inspection.result()).extracting(Finding::kind).containsExactly(FindingKind.SERVER_SLOW);
         }
     }
 }
