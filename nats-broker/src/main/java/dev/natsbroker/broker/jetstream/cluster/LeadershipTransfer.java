@@ -285,16 +285,17 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** A leader whose disk is slow holds up its streams, whereas the majority does without a slow follower. */
+    /** A leader whose disk is slow or fails holds up its streams, whereas the majority does without such a follower. */
     void leaveToQuickDisks() {
+        PeerVitals own = cluster.livePeers().vitalsOf(cluster.self());
         if (!resigning.isDone()
-                || !cluster.livePeers().vitalsOf(cluster.self()).isDiskSlow()
+                || !(own.isDiskSlow() || own.isDiskFailing())
                 || !cluster.clusterClock().hasPassed(SLOW_DISK_PAUSE, leftSlowDiskAt)) {
             return;
         }
         leftSlowDiskAt = cluster.clusterClock().nanoTime();
         resign(
-                "its disk is slow",
+                own.isDiskFailing() ? "its disk fails" : "its disk is slow",
                 successors -> successors.stream().filter(this::hasQuickDisk).toList());
     }
 

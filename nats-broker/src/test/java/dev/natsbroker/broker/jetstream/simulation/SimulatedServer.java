@@ -55,6 +55,7 @@ import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.vitals.AgreedClock;
+import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -353,6 +354,10 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .map(other -> other.name)
                 .collect(Collectors.toSet());
         return new Topology(cluster, expected, connected.size(), connected, Topology.Gateways.NONE, false);
+    }
+
+    DiskVitals diskVitals() {
+        return engine.diskVitals();
     }
 
     long storedBytes() {

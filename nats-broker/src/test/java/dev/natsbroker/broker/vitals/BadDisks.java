@@ -1,0 +1,14 @@
+package dev.natsbroker.broker.vitals;
+
+/** Makes the vital signs of a working disk bad. */
+public final class BadDisks {
+    private BadDisks() {}
+
+    public static void hangOneSync(DiskVitals disk) {
+        disk.syncs().begin();
+    }
+
+    public static void failProbes(DiskVitals disk) {
+        disk.writeError("Read-only file system");
+    }
+}
