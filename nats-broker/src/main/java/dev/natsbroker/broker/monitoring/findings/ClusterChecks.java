@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -54,9 +55,18 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
     /** The streams that may have a leader which this server does not hear. */
     private Set<StreamKey> outOfReach() {
         return inventory.placements().stream()
-                .filter(stream -> stream.assignment().servers().stream().anyMatch(inventory.reach()::mayRun))
+                .filter(stream -> mayElectWithoutThis(stream.assignment().servers()))
                 .map(StreamRecord::key)
                 .collect(Collectors.toSet());
+    }
+
+    private boolean mayElectWithoutThis(List<String> servers) {
+        long others = servers.stream()
+                .filter(server -> !server.equals(self()))
+                .filter(server -> !inventory.offline().containsKey(server)
+                        || inventory.reach().mayRun(server))
+                .count();
+        return 2 * others > servers.size() && servers.stream().anyMatch(inventory.reach()::mayRun);
     }
 
     private void outdated(OutdatedServer server) {
