@@ -15,11 +15,15 @@ import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +37,12 @@ public final class HealthCheck {
     private static final int NOT_READY = 500;
     private static final int UNAVAILABLE = 503;
 
+    /** Elections, and catching up after a restart, are over by then. */
+    private static final Duration SETTLING = Duration.ofMinutes(1);
+
     private final BrokerView view;
     private final ServerLog log;
+    private volatile @Nullable Moment unsettledSince;
 
     public HealthCheck(BrokerView view, ServerLog log) {
         this.view = view;
@@ -68,13 +76,14 @@ public final class HealthCheck {
             return answer(ofMemory(), details);
         }
         Asset asset = Asset.of(query);
-        List<JetStreamProblem> ofCluster = enabledOnly || serverOnly
-                ? List.of()
-                : JetStreamProblems.ofCluster(
-                        new LaneInquiry().cluster(jetStream),
-                        (account, stream) -> !metaOnly && asset.includes(account, stream));
-        if (!ofCluster.isEmpty()) {
-            return answer(ofCluster, details);
+        if (!enabledOnly && !serverOnly) {
+            List<JetStreamProblem> ofCluster = JetStreamProblems.ofCluster(
+                    new LaneInquiry().cluster(jetStream),
+                    (account, stream) -> !metaOnly && asset.includes(account, stream));
+            if (!ofCluster.isEmpty()) {
+                return unsettled(ofCluster, details);
+            }
+            unsettledSince = null;
         }
         boolean skipsStreams = enabledOnly || serverOnly || metaOnly && jetStream.cluster() != null;
         List<FollowedStream> followed = skipsStreams || asset.stream().isEmpty()
@@ -84,6 +93,18 @@ public final class HealthCheck {
             return unavailable(NOT_FOUND, List.of(missingConsumer(asset)), details);
         }
         return check(jetStream.engine(), skipsStreams || !followed.isEmpty(), asset, details);
+    }
+
+    /** Probes meet this in each rolling restart, so it is a warning only if it lasts. */
+    private Page unsettled(List<JetStreamProblem> problems, boolean details) {
+        Moment now = Moment.now(view.clients().clock());
+        Moment since = Objects.requireNonNullElse(unsettledSince, now);
+        unsettledSince = since;
+        Level level = since.until(now).compareTo(SETTLING) < 0 ? Level.INFO : Level.WARN;
+        noteFailure(level, details, problems.size(), problems.get(0).error());
+        return page(
+                UNAVAILABLE,
+                Healthz.unavailable(problems.stream().map(HealthCheck::shown).toList(), details));
     }
 
     private static boolean lacksConsumer(FollowedStream stream, Asset asset) {
@@ -184,12 +205,12 @@ public final class HealthCheck {
     }
 
     private Page unavailable(int status, List<Healthz.Problem> problems, boolean details) {
-        noteFailure(details, problems.size(), problems.get(0).error());
+        noteFailure(Level.WARN, details, problems.size(), problems.get(0).error());
         return page(status, Healthz.unavailable(problems, details));
     }
 
-    private void noteFailure(boolean details, int count, String first) {
-        log.warn("Healthcheck failed: " + (details ? count + " errors" : Subjects.quote(first)));
+    private void noteFailure(Level level, boolean details, int count, String first) {
+        log.write(level, "Healthcheck failed: " + (details ? count + " errors" : Subjects.quote(first)));
     }
 
     private static boolean isGiven(Query query, String name) {
@@ -202,7 +223,7 @@ public final class HealthCheck {
     }
 
     private Page failed(int status, String type, String error, boolean details) {
-        noteFailure(details, 1, error);
+        noteFailure(status == NOT_READY ? Level.INFO : Level.WARN, details, 1, error);
         return page(status, Healthz.failed(type, error, details));
     }
 

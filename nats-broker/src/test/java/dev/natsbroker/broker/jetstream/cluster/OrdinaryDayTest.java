@@ -168,8 +168,9 @@ class OrdinaryDayTest {
         cluster.awaitHealthy();
     }
 
-    /** Those of all running servers, which the alerts see too. */
+    /** Those of all running servers, which the alerts see too. A readiness probe asks at the same time. */
     private List<JsonNode> findings() {
+        cluster.names().forEach(server -> cluster.page(server, "/healthz"));
         List<JsonNode> found = cluster.names().stream()
                 .flatMap(server ->
                         cluster.page(server, "/findingsz").path("findings").valueStream())

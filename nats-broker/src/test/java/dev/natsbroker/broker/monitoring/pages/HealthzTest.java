@@ -86,7 +86,7 @@ class HealthzTest {
                     .isEqualTo("{\"status\":\"error\",\"errors\":[{\"type\":\"CONNECTION\",\"error\":\"" + error
                             + "\"}]}");
             assertThat(broker.logLines())
-                    .contains("[WRN] Healthcheck failed: \"" + error + "\"", "[WRN] Healthcheck failed: 1 errors");
+                    .contains("[INF] Healthcheck failed: \"" + error + "\"", "[INF] Healthcheck failed: 1 errors");
         }
     }
 }
