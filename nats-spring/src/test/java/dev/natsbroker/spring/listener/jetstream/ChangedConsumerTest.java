@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.ManualScheduler;
+import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
+import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.topology.Provision;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.RetentionPolicy;
@@ -275,6 +279,30 @@ class ChangedConsumerTest {
         publish("a", "b", "c", "d");
 
         passTimeUntil(() -> handled.containsAll(events));
+    }
+
+    @Test
+    void shouldGoBackAgainIfTheSubjectIsLostBeforeItsSkippedMessagesAreDelivered() throws Exception {
+        fixture.createStream();
+        var provisioner = new ConsumerProvisioner(
+                fixture.connection(),
+                release("a", "b").build().declared(AckPolicy.Explicit),
+                JetStreamOptions.defaultOptions(),
+                null,
+                null,
+                ClaimedMethods.NONE);
+        var reader = nats.client()
+                .getConsumerContext(fixture.stream(), provisioner.consumer().getName());
+        publish("b", "a");
+
+        for (int loss = 0; loss < 2; loss++) {
+            narrowTo("a");
+            reader.next().ackSync(Duration.ofMinutes(1));
+            provisioner.consumer();
+        }
+
+        assertThat(fixture.consumerInfo().getNumPending()).isEqualTo(2);
+        assertThat(JetStreamFixture.text(reader.next())).isEqualTo("b");
     }
 
     @Test

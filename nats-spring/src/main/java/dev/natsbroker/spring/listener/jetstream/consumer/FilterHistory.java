@@ -23,8 +23,8 @@ final class FilterHistory {
     private final ListenerConsumer listener;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The last state in which the consumer had all subjects of the listener; null if it was never seen so. */
-    private volatile @Nullable ConsumerInfo intact;
+    /** The stream sequence up to which the consumer has skipped nothing; null if it was never seen with all subjects of the listener. */
+    private volatile @Nullable Long intact;
 
     private volatile @Nullable SkippedMessages skipped;
 
@@ -40,11 +40,11 @@ final class FilterHistory {
         lock.lock();
         try {
             List<String> missing = missingIn(info);
-            ConsumerInfo last = intact;
+            Long last = intact;
             if (skipped == null && missing.isEmpty()) {
-                intact = info;
+                intact = info.getDelivered().getStreamSequence();
             } else if (last != null && !missing.isEmpty()) {
-                skipped = new SkippedMessages(missing, last.getDelivered().getStreamSequence());
+                skipped = new SkippedMessages(missing, last);
             }
             return skipped != null;
         } finally {
@@ -114,7 +114,8 @@ final class FilterHistory {
             }
             log.warn("{}", e.getMessage()); // they are older than the listener's subjects, and stay in their stream
         }
-        intact = info;
+        // Another release may take the subjects away again before their messages are delivered.
+        intact = owed.after();
         skipped = null;
     }
 
