@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt;
 
+import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Sparkplug;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
@@ -133,9 +134,13 @@ final class PublishPipeline {
         respondAfter(operation, CONTROL_PACKET_BYTES + packetBytes, () -> {});
     }
 
-    /** Like a PONG, the response says that all earlier messages are processed. */
-    void onPing() {
-        respondAfter(Stages.done(), CONTROL_PACKET_BYTES, () -> device.writer().pingResponse());
+    /** Like a PONG, the response says that all earlier messages are processed, unless they take so long that the client would give up. */
+void onPing() {
+    PendingPing ping = new PendingPing();
+    add(ping);
+    if (!ping.isAnswered) {
+        ping.timeout = device.loop().after(device.loop().options().mqtt().jsApiTimeout(), ping::timedOut);
+    }
     }
 
     private void respondAfter(CompletableFuture<Void> operation, int bytes, Runnable response) {
@@ -266,7 +271,32 @@ final class PublishPipeline {
         }
     }
 
-    /** A PUBLISH. */
+    /** A PINGREQ. */
+private final class PendingPing extends PendingPacket {
+    private Timers.@Nullable Timer timeout;
+    private boolean isAnswered;
+
+    PendingPing() {
+        super(CONTROL_PACKET_BYTES);
+        state = State.DONE;
+    }
+
+    void timedOut() {
+        timeout = null;
+        respond();
+    }
+
+    @Override
+    void respond() {
+        if (!isAnswered) {
+            isAnswered = true;
+            device.loop().cancel(timeout);
+            device.writer().pingResponse();
+        }
+    }
+}
+
+/** A PUBLISH. */
     private final class PendingMessage extends PendingPacket {
 
         final int qos;

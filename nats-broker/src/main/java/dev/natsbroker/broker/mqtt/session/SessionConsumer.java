@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import java.util.function.Supplier;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
@@ -25,7 +26,7 @@ final class SessionConsumer {
     /** One of the store's ways to give the consumer its filters. */
     private interface Configurer {
         CompletableFuture<MessageStore.ConsumerStatus> apply(
-                String name, String clientId, Set<String> subjects, long start);
+                String name, String clientId, Set<String> subjects, long start, Supplier<CompletableFuture<?>> fence);
     }
 
     private final SessionLease lease;
@@ -158,10 +159,10 @@ final class SessionConsumer {
         Set<String> subjects = matcher.subjects();
         if (subjects.isEmpty()) {
             stopReading();
-            return stores.messages.deleteConsumer(consumer.name()).thenRun(() -> state.consumer = null);
+            return stores.messages.deleteConsumer(consumer.name(), lease::proveHeld).thenRun(() -> state.consumer = null);
         }
         return configurer
-                .apply(consumer.name(), state.id, subjects, consumer.start())
+                .apply(consumer.name(), state.id, subjects, consumer.start(), lease::proveHeld)
                 .thenAccept(info -> read(consumer.name(), info));
     }
 

@@ -78,7 +78,7 @@ final class SessionConversion {
         return consumer == null
                 ? Stages.done()
                 : stores.messages.putSessionConsumer(
-                        consumer.name(), state.id, new SubscriptionMatcher(state).subjects(), consumer.start());
+                        consumer.name(), state.id, new SubscriptionMatcher(state).subjects(), consumer.start(), lease::proveHeld);
     }
 
     private CompletableFuture<Void> passOn(LegacyStore.Unreleased unreleased) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import java.util.concurrent.CancellationException;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.Stages;
@@ -96,7 +97,12 @@ final class SessionLease {
         return save();
     }
 
-    /** Stores a change that matters only to a later connection. */
+    /** Fails if the session has another owner by now. */
+CompletableFuture<Void> proveHeld() {
+return released.isDone() ? CompletableFuture.failedFuture(new CancellationException()) : save();
+}
+
+/** Stores a change that matters only to a later connection. */
     CompletableFuture<Void> saveIfKept() {
         return state.outlivesConnection() && !released.isDone() ? save() : Stages.done();
     }

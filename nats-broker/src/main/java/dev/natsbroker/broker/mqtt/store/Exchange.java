@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.store;
 
+import java.util.function.Supplier;
 import dev.natsbroker.broker.json.GoJson;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,14 @@ abstract class Exchange<T> {
     /** Whether it may be sent again while its outcome is unknown. */
     final boolean isIdempotent;
 
+    /** Whether errors end it after one {@code js_api_timeout}; silence never does, because JetStream may only be slow. */
+    boolean failsEarly;
+
+    /** Must succeed before it is sent again after {@code js_api_timeout}, when its sender may have lost the right to. */
+    @Nullable Supplier<CompletableFuture<?>> fence;
+
     int token;
+    int ticksOpen;
     int ticksLeft;
     int ticksToResend;
 

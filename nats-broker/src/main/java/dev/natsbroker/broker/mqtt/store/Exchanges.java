@@ -24,6 +24,9 @@ final class Exchanges {
 
     private static final int OWN_ACK_TICKS = 5;
 
+    /** A minute by default, which outlasts an election on slow disks. */
+    private static final int TIMEOUTS_TO_GIVE_UP = 12;
+
     private final MqttLoop loop;
     private final InternalClient client;
     private final Runnable onNoResponders;
@@ -40,9 +43,22 @@ final class Exchanges {
         client.subscribe(inbox + '*', null, this::receive);
     }
 
-    <T> CompletableFuture<T> begin(Exchange<T> exchange, Duration timeout) {
+    /** How long JetStream may take before a device is disconnected. */
+    long deadlineNanos() {
+        return Math.min(loop.options().mqtt().jsApiTimeout().toNanos(), Long.MAX_VALUE / TIMEOUTS_TO_GIVE_UP) * TIMEOUTS_TO_GIVE_UP;
+    }
+
+    private int timeoutTicks() {
+        return ticksOf(loop.options().mqtt().jsApiTimeout().toNanos());
+    }
+
+    private static int ticksOf(long nanos) {
+        return (int) Math.min(Integer.MAX_VALUE, nanos / TICK.toNanos() + 1);
+    }
+
+    <T> CompletableFuture<T> begin(Exchange<T> exchange, long timeoutNanos) {
         exchange.token = tokens++ & Integer.MAX_VALUE;
-        exchange.ticksLeft = (int) (timeout.toMillis() / TICK.toMillis()) + 1;
+        exchange.ticksLeft = ticksOf(timeoutNanos);
         open.put(exchange.token, exchange);
         if (!isTicking) {
             isTicking = true;
@@ -52,8 +68,26 @@ final class Exchanges {
         return exchange.result;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result of the exchange
+    private void resend(Exchange<?> exchange) {
+        if (exchange.fence == null || exchange.ticksOpen < timeoutTicks()) {
+            send(exchange);
+            return;
+        }
+        exchange.ticksToResend = Integer.MAX_VALUE;
+        exchange.fence.get().whenComplete((passed, failure) -> {
+            if (failure != null) {
+                open.remove(exchange.token);
+                exchange.result.completeExceptionally(failure);
+            } else if (!exchange.result.isDone()) {
+                send(exchange);
+            }
+        });
+    }
+
     private void send(Exchange<?> exchange) {
-        exchange.ticksToResend = RESEND_TICKS;
+        // Less often once JetStream has proved slow, since each copy adds to its work.
+        exchange.ticksToResend = exchange.ticksOpen < timeoutTicks() ? RESEND_TICKS : timeoutTicks();
         if (!client.publish(exchange.subject, inbox + exchange.token, exchange.headers, exchange.payload)) {
             loop.execute(onNoResponders);
             failed(exchange, new StoreException(StoreException.Kind.UNAVAILABLE, exchange.subject + ": no responders"));
@@ -84,7 +118,7 @@ final class Exchanges {
 
     private void failed(Exchange<?> exchange, RuntimeException failure) {
         if (exchange.isIdempotent
-                && exchange.ticksLeft > 1
+                && exchange.ticksLeft > 1 && !(exchange.failsEarly && exchange.ticksOpen >= timeoutTicks())
                 && StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
             exchange.ticksToResend = 1;
         } else if (exchange.ticksLeft > 0 && mayBeOfAnotherDomain(exchange, failure)) {
@@ -106,14 +140,14 @@ final class Exchanges {
 
     private void tick() {
         for (Exchange<?> exchange : List.copyOf(open.values())) {
-            if (--exchange.ticksLeft <= 0) {
+            exchange.ticksOpen++;
+if (--exchange.ticksLeft <= 0) {
                 failed(
                         exchange,
                         new StoreException(
                                 StoreException.Kind.UNAVAILABLE,
-                                exchange.subject + ": no response within js_api_timeout"));
-            } else if (exchange.isIdempotent && --exchange.ticksToResend <= 0) {
-                send(exchange);
+                                exchange.subject + ": no response within " + TICK.multipliedBy(exchange.ticksOpen).toSeconds() + " s"));
+            } else if (exchange.isIdempotent && --exchange.ticksToResend <= 0) { resend(exchange);
             }
         }
         isTicking = !open.isEmpty();

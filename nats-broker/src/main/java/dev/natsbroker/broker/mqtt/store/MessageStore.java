@@ -131,26 +131,26 @@ public final class MessageStore {
         return "$MQTT.sub." + consumer;
     }
 
-    /** Creates or updates the consumer of a session, and returns its info. */
+    /** Creates or updates the consumer of a session, and returns its info. A late repetition waits for {@code fence} to succeed. */
     public CompletableFuture<ConsumerStatus> putSessionConsumer(
-            String name, String clientId, Collection<String> subjects, long start) {
-        return put(name, sessionConsumer(name, clientId, subjects, start), CREATE_OR_UPDATE);
+            String name, String clientId, Collection<String> subjects, long start, Supplier<CompletableFuture<?>> fence) {
+        return put(name, sessionConsumer(name, clientId, subjects, start), CREATE_OR_UPDATE, fence);
     }
 
     /** Like {@link #putSessionConsumer}, but fails if the consumer does not exist. */
     public CompletableFuture<ConsumerStatus> updateSessionConsumer(
-            String name, String clientId, Collection<String> subjects, long start) {
-        return put(name, sessionConsumer(name, clientId, subjects, start), UPDATE);
+            String name, String clientId, Collection<String> subjects, long start, Supplier<CompletableFuture<?>> fence) {
+        return put(name, sessionConsumer(name, clientId, subjects, start), UPDATE, fence);
     }
 
     /** Like {@link #updateSessionConsumer}, for one that has probably not changed: asking for its info costs JetStream much less. */
     public CompletableFuture<ConsumerStatus> resumeSessionConsumer(
-            String name, String clientId, Collection<String> subjects, long start) {
+            String name, String clientId, Collection<String> subjects, long start, Supplier<CompletableFuture<?>> fence) {
         ObjectNode wanted = sessionConsumer(name, clientId, subjects, start);
         return call("INFO", name, null)
                 .thenCompose(info -> ShownConsumer.isCurrent(info, wanted)
                         ? CompletableFuture.completedFuture(ConsumerStatus.of(info))
-                        : put(name, wanted, UPDATE));
+                        : put(name, wanted, UPDATE, fence));
     }
 
     /** The description tells an operator whose messages a limit drops. */
@@ -168,7 +168,7 @@ public final class MessageStore {
         return put(
                 name,
                 consumer(name, subjects).put("deliver_policy", "new").put("deliver_group", name),
-                CREATE_OR_UPDATE);
+                CREATE_OR_UPDATE, Stages::done);
     }
 
     /** Asks the consumer of a shared subscription for messages; returns whether anyone has accepted the request. */
@@ -222,9 +222,9 @@ public final class MessageStore {
     }
 
     /** The storage of a consumer cannot change, so one from before a reload keeps its own. */
-    private CompletableFuture<ConsumerStatus> put(String name, ObjectNode config, String action) {
+    private CompletableFuture<ConsumerStatus> put(String name, ObjectNode config, String action, Supplier<CompletableFuture<?>> fence) {
         Supplier<CompletableFuture<JsonNode>> create = () ->
-                call("CREATE", name, Map.of("stream_name", MqttStreams.MESSAGES, "config", config, "action", action));
+                store.callFenced(endpoint("CREATE", name), Map.of("stream_name", MqttStreams.MESSAGES, "config", config, "action", action), fence);
         return create.get()
                 .exceptionallyCompose(StoreException.on(
                         StoreException.Kind.REJECTED,
@@ -254,12 +254,21 @@ public final class MessageStore {
 
     /** Deletes a consumer, if it exists. */
     public CompletableFuture<Void> deleteConsumer(String name) {
-        return call("DELETE", name, null)
+return deleteConsumer(name, Stages::done);
+}
+
+/** The same for one that a later owner of its session would use. A late repetition waits for {@code fence} to succeed. */
+public CompletableFuture<Void> deleteConsumer(String name, Supplier<CompletableFuture<?>> fence) {
+return store.callFenced(endpoint("DELETE", name), null, fence)
                 .thenAccept(deleted -> {})
                 .exceptionallyCompose(StoreException.on(StoreException.Kind.NOT_FOUND, Stages::done));
     }
 
     private CompletableFuture<JsonNode> call(String action, String consumer, @Nullable Object body) {
-        return store.call("CONSUMER." + action + '.' + MqttStreams.MESSAGES + '.' + consumer, body);
+        return store.call(endpoint(action, consumer), body);
+}
+
+private static String endpoint(String action, String consumer) {
+return "CONSUMER." + action + '.' + MqttStreams.MESSAGES + '.' + consumer;
     }
 }

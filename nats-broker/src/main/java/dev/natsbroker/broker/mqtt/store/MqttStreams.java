@@ -166,7 +166,7 @@ public final class MqttStreams {
     }
 
     private CompletableFuture<Void> ensure(ObjectNode wanted) {
-        return store.call("STREAM.INFO." + wanted.path("name").asString(), null)
+        return store.probe("STREAM.INFO." + wanted.path("name").asString())
                 .thenCompose(info -> upgrade(
                         (ObjectNode) info.path("config"),
                         info.at("/state/messages").asLong(),

@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The way to a stream keeps the order of messages, but loses some when a leader fails. The writer then goes back to its oldest unconfirmed
  * message, and repeats all from there, including those that were stored. So the last copies are in order. A loss shows by an error, by the
- * acknowledgement of a later message, or by {@code js_api_timeout}.
+ * acknowledgement of a later message, or by a timeout: {@code js_api_timeout}, or more while the stream is slow.
  */
 final class OrderedWriter {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    private enum State {
+    /** A write may take so many times as long as the last one before it counts as lost. */
+private static final int TIMEOUT_FACTOR = 3;
+
+private enum State {
         /** Each message is sent at once. */
         SENDING,
         /** One seems to be lost. New ones wait, so that they do not overtake it, and late acknowledgements still count. */
@@ -31,6 +34,9 @@ final class OrderedWriter {
     private final Queue<Write> unconfirmed = new ArrayDeque<>();
     private State state = State.SENDING;
     private long writes;
+
+/** How long the last write has waited for its response or its timeout. */
+private long lastWaitNanos;
 
     /** The number of the newest write that was stored since the last repetition. */
     private long newestStored;
@@ -58,7 +64,8 @@ final class OrderedWriter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result of the write
     private void send(Write write) {
-        Exchange<StoreClient.Stored> attempt = store.beginStore(write.subject, write.headers, write.payload, false);
+        Exchange<StoreClient.Stored> attempt = store.beginStore(write.subject, write.headers, write.payload, false, timeoutNanos());
+write.sentNanos = now();
         write.attempt = attempt;
         attempt.result.whenComplete((stored, failure) -> {
             if (write.attempt == attempt) {
@@ -67,7 +74,12 @@ final class OrderedWriter {
         });
     }
 
+    private long timeoutNanos() {
+        return Math.max(loop.options().mqtt().jsApiTimeout().toNanos(), Math.min(TIMEOUT_FACTOR * lastWaitNanos, store.deadlineNanos() / 2));
+    }
+
     private void answered(Write write, @Nullable Throwable failure) {
+    lastWaitNanos = now() - write.sentNanos;
         write.isAnswered = true;
         write.failure = failure;
         if (failure == null) {
@@ -114,7 +126,7 @@ final class OrderedWriter {
     private boolean hasStalledTooLong() {
         return stalledNanos.isPresent()
                 && now() - stalledNanos.getAsLong()
-                        >= loop.options().mqtt().jsApiTimeout().toNanos();
+                        >= store.deadlineNanos();
     }
 
     private void giveUp() {
@@ -124,7 +136,7 @@ final class OrderedWriter {
         for (Write write : failed) {
             write.forgetAttempt();
             write.result.completeExceptionally(new StoreException(
-                    StoreException.Kind.UNAVAILABLE, write.subject + ": not stored within js_api_timeout"));
+                    StoreException.Kind.UNAVAILABLE, write.subject + ": not stored within " + Duration.ofNanos(store.deadlineNanos()).toSeconds() + " s"));
         }
     }
 
@@ -142,7 +154,8 @@ final class OrderedWriter {
         private final byte[] payload;
         private @Nullable Exchange<?> attempt;
         private @Nullable Throwable failure;
-        private boolean isAnswered;
+        private long sentNanos;
+private boolean isAnswered;
 
         Write(long number, String subject, String headers, byte[] payload) {
             this.number = number;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.store;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
@@ -18,6 +19,8 @@ public final class RecordStore {
 
     /** For the headers of a write and of a Direct Get. */
     private static final int HEADER_BYTES = 320;
+
+private static final Duration REREAD_PAUSE = Duration.ofMillis(250);
 
     /**
      * One version of a record.
@@ -93,7 +96,7 @@ public final class RecordStore {
                 + (json.isEmpty() ? TOMBSTONE_TTL : "");
         return store.store(prefix + key, headers, payload, true)
                 .thenApply(StoreClient.Stored::sequence)
-                .exceptionallyCompose(StoreException.on(StoreException.Kind.CONFLICT, () -> confirm(key, json)));
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.CONFLICT, () -> confirm(key, revision, json)));
     }
 
     /** Like {@link #write} for a key without a record, whose tombstone may have expired since it was read. */
@@ -116,9 +119,21 @@ public final class RecordStore {
                 .thenCompose(changed -> result);
     }
 
+    /** Reads a record that is known not to have this revision any more. A slow replica may still show it. */
+    private CompletableFuture<Versioned> readReplaced(String key, long revision, long nanosLeft) {
+        return read(key).thenCompose(current -> {
+            if (current.revision() != revision || nanosLeft <= 0) {
+                return CompletableFuture.completedFuture(current);
+            }
+            CompletableFuture<Void> pause = new CompletableFuture<>();
+            loop.after(REREAD_PAUSE, () -> pause.complete(null));
+            return pause.thenCompose(paused -> readReplaced(key, revision, nanosLeft - REREAD_PAUSE.toNanos()));
+        });
+    }
+
     /** A write that was sent twice conflicts with itself. */
-    private CompletableFuture<Long> confirm(String key, String json) {
-        return read(key).thenApply(current -> {
+    private CompletableFuture<Long> confirm(String key, long revision, String json) {
+        return readReplaced(key, revision, store.deadlineNanos()).thenApply(current -> {
             if (!current.json().equals(json)) {
                 throw new StoreException(StoreException.Kind.CONFLICT, "another server has changed " + prefix + key);
             }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.store;
 
+import java.util.function.Supplier;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.json.GoJson;
@@ -61,8 +62,29 @@ public final class StoreClient {
 
     /** Sends an idempotent API request; {@code body} becomes JSON. */
     public CompletableFuture<JsonNode> call(String endpoint, @Nullable Object body) {
-        return request(
-                new Exchange<>(
+        return request(apiExchange(endpoint, body));
+    }
+
+    /** Like {@link #call(String, Object)}, for a change that must not be repeated late unless {@code fence} succeeds. */
+    CompletableFuture<JsonNode> callFenced(String endpoint, @Nullable Object body, Supplier<CompletableFuture<?>> fence) {
+        Exchange<JsonNode> exchange = apiExchange(endpoint, body);
+        exchange.fence = fence;
+        return request(exchange);
+    }
+
+    /** Like {@link #call(String, Object)}, but soon fails without JetStream, so that a device that connects can try another server. */
+    CompletableFuture<JsonNode> probe(String endpoint) {
+        Exchange<JsonNode> exchange = apiExchange(endpoint, null);
+        exchange.failsEarly = true;
+        return exchanges.begin(exchange, deadlineNanos());
+    }
+
+    /** How long JetStream may take before a device is disconnected. */
+    long deadlineNanos() { return exchanges.deadlineNanos();
+    }
+
+    private Exchange<JsonNode> apiExchange(String endpoint, @Nullable Object body) {
+        return new Exchange<>(
                         domain.apiPrefix() + endpoint,
                         "",
                         body == null ? InternalClient.EMPTY : GoJson.compact(body),
@@ -77,9 +99,7 @@ public final class StoreClient {
                             throw new StoreException(
                                     StoreException.Kind.UNAVAILABLE, subject + ": the stream has no leader");
                         }
-                        return json;
-                    }
-                });
+                        return json; } };
     }
 
     /** Like {@link #call(String, Object)}, and picks a record from the response. */
@@ -137,11 +157,11 @@ public final class StoreClient {
 
     /** Publishes to a stream, at once and in the order of the calls. */
     public CompletableFuture<Stored> store(String subject, String headers, byte[] payload, boolean isIdempotent) {
-        return beginStore(subject, headers, payload, isIdempotent).result;
+        return beginStore(subject, headers, payload, isIdempotent, deadlineNanos()).result;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it is the result of the exchange
-    Exchange<Stored> beginStore(String subject, String headers, byte[] payload, boolean isIdempotent) {
+    Exchange<Stored> beginStore(String subject, String headers, byte[] payload, boolean isIdempotent, long timeoutNanos) {
         Exchange<Stored> exchange = new Exchange<>(subject, headers, payload, isIdempotent) {
             @Override
             @Nullable
@@ -161,7 +181,7 @@ public final class StoreClient {
                         : null;
             }
         };
-        exchanges.begin(exchange, loop.options().mqtt().jsApiTimeout());
+        exchanges.begin(exchange, timeoutNanos);
         return exchange;
     }
 
@@ -178,18 +198,18 @@ public final class StoreClient {
                 : -1;
     }
 
-    /** Sends an empty message until it gets a response, at most for {@code js_api_timeout}. */
+    /** Sends an empty message until it gets a response, or nobody listens any more. */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing more can be done if it fails
     void repeatUntilAnswered(String subject) {
-        exchanges.begin(
-                new Exchange<Boolean>(subject, "", InternalClient.EMPTY, true) {
+        Exchange<Boolean> exchange = new Exchange<>(subject, "", InternalClient.EMPTY, true) {
                     @Override
                     Boolean read(MessageSnapshot response) {
                         requireNoStatus(response);
                         return true;
                     }
-                },
-                loop.options().mqtt().jsApiTimeout());
+                };
+exchange.failsEarly = true;
+exchanges.begin(exchange, deadlineNanos());
     }
 
     /** Sends a request to another server; the result says whether it has responded. */
@@ -201,8 +221,7 @@ public final class StoreClient {
                             Boolean read(MessageSnapshot response) {
                                 return response.status() == 0;
                             }
-                        },
-                        timeout)
+                        }, timeout.toNanos())
                 .exceptionally(failure -> false);
     }
 
@@ -217,7 +236,7 @@ public final class StoreClient {
             requests++;
             Stages.onFailure(
                             exchanges.begin(
-                                    waiting.remove(), loop.options().mqtt().jsApiTimeout()),
+                                    waiting.remove(), deadlineNanos()),
                             this::failWaiting)
                     .thenRun(() -> {
                         requests--;
