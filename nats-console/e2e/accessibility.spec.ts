@@ -2,7 +2,7 @@ import AxeBuilder from '@axe-core/playwright';
 import { expect, test } from './support';
 
 const VISITS = [
-  { user: 'admin', colorScheme: 'light', paths: ['/', '/servers', '/connections'] },
+  { user: 'admin', colorScheme: 'light', paths: ['/', '/servers', '/connections', '/refusals'] },
   { user: 'empty', colorScheme: 'dark', paths: ['/streams', '/buckets', '/publish'] },
 ] as const;
 

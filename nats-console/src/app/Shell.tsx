@@ -1,5 +1,6 @@
 import {
   Activity,
+  Ban,
   Blocks,
   Cable,
   Database,
@@ -25,6 +26,7 @@ import { ThemeSwitch } from './ThemeSwitch';
 const OVERVIEW = { to: '/', label: 'Overview', icon: Activity };
 const SERVERS = { to: '/servers', label: 'Servers', icon: Server };
 const CONNECTIONS = { to: '/connections', label: 'Connections', icon: Cable };
+const REFUSALS = { to: '/refusals', label: 'Refusals', icon: Ban };
 const DATA = [
   { to: '/streams', label: 'Streams', icon: Layers },
   { to: '/consumers', label: 'Consumers', icon: Users },
@@ -38,7 +40,7 @@ const MESSAGING = [
   { to: '/trace', label: 'Trace', icon: Route },
   { to: '/services', label: 'Services', icon: Blocks },
 ];
-const OF_SYSTEM = { Monitoring: [OVERVIEW, SERVERS, CONNECTIONS], Messaging: MESSAGING };
+const OF_SYSTEM = { Monitoring: [OVERVIEW, SERVERS, CONNECTIONS, REFUSALS], Messaging: MESSAGING };
 const OF_ACCOUNT = { Monitoring: [OVERVIEW, CONNECTIONS], JetStream: DATA, Messaging: MESSAGING };
 const OF_OPEN_SERVER = { ...OF_ACCOUNT, Monitoring: OF_SYSTEM.Monitoring };
 

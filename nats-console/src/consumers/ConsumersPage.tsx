@@ -1,5 +1,6 @@
 import type { ConsumerInfo, StreamInfo } from '@nats-io/jetstream';
-import { explain, type Session, useLive } from '../nats';
+import { explain, type Session, useLive, useSession } from '../nats';
+import { useFindings } from '../overview/use-findings';
 import { assemble, type ConsumerTotals, sumConsumers } from '../partitions/partitioned';
 import { apiSubject, listAll } from '../streams/api';
 import { forEachLimited } from '../streams/concurrency';
@@ -23,14 +24,18 @@ import {
   useSorting,
   useUrlState,
 } from '../ui';
+import { type Diagnosis, diagnoseAll, urgencyOf } from './diagnosis';
+import { StateBadge } from './StateBadge';
+
+type Row = ConsumerTotals & { diagnosis?: Diagnosis };
 
 const FAILURES_SHOWN_MAX = 3;
 
-function countColumn(title: string, rank: (row: ConsumerTotals) => number, optional = true): Column<ConsumerTotals> {
+function countColumn(title: string, rank: (row: ConsumerTotals) => number, optional = true): Column<Row> {
   return { title, kind: 'number', optional, rank, cell: (row) => formatCount(rank(row)) };
 }
 
-const COLUMNS: Column<ConsumerTotals>[] = [
+const COLUMNS: Column<Row>[] = [
   {
     title: 'Name',
     rank: ({ name }) => name,
@@ -50,6 +55,16 @@ const COLUMNS: Column<ConsumerTotals>[] = [
         <StreamLink stream={stream} />
       ),
   },
+  {
+    title: 'State',
+    rank: ({ diagnosis }) => (diagnosis ? -urgencyOf(diagnosis) : 0),
+    cell: ({ diagnosis }) =>
+      diagnosis && (
+        <span title={diagnosis.sentence}>
+          <StateBadge state={diagnosis.state} />
+        </span>
+      ),
+  },
   countColumn('Lag', ({ pending, ackPending }) => pending + ackPending, false),
   countColumn('To deliver', ({ pending }) => pending),
   countColumn('Ack pending', ({ ackPending }) => ackPending),
@@ -61,8 +76,11 @@ export function ConsumersPage() {
   const [{ search, page }, setUrl] = useUrlState({ search: '', page: '1' });
   const sorting = useSorting('-Lag');
   const query = useLive(['all consumers'], loadAll, { refreshMillis: NAMES_REFRESH_MILLIS });
+  const findings = useFindings({ account: useSession().account });
   const wanted = search.trim().toLowerCase();
-  const found = query.data?.consumers.filter((info) => `${info.stream} ${info.name}`.toLowerCase().includes(wanted));
+  const found = query.data?.consumers
+    .filter((info) => `${info.stream} ${info.name}`.toLowerCase().includes(wanted))
+    .map((totals): Row => ({ ...totals, diagnosis: diagnoseAll(totals.infos, findings) }));
   return (
     <Page title="Consumers" description="Of all streams. The lag is what is not yet delivered or not yet acknowledged.">
       <SearchBox

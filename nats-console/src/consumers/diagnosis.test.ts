@@ -1,7 +1,7 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { expect, test } from 'vitest';
 import type { Finding } from '../overview/findings';
-import { diagnose } from './diagnosis';
+import { diagnose, diagnoseAll } from './diagnosis';
 
 const info = { name: 'C', num_pending: 0, num_ack_pending: 0, cluster: { leader: 'a' } } as ConsumerInfo;
 const failing = { consumer: 'C', kind: 'consumer_failing', severity: 'problem', cause: 'All failed.' } as Finding;
@@ -24,4 +24,17 @@ test('a consumer that misses messages is not working, unless that is silenced', 
 
   expect(stateOf([missed], ['a'])).toBe('losing');
   expect(stateOf([], ['a'], [missed])).toBe('silenced');
+});
+
+test('a consumer has the state of its worst partition, and not that of a namesake', () => {
+  const findings = [{ ...failing, stream: 'S-1', partitioned_stream: 'S', partitions: [1, 2] }];
+  const live = { report: { findings, checked: ['a'], silenced: [] }, error: null };
+  const stateIn = (...streams: string[]) =>
+    diagnoseAll(
+      streams.map((stream_name) => ({ ...info, stream_name })),
+      live,
+    )?.state;
+
+  expect(stateIn('S-0', 'S-2')).toBe('failing');
+  expect(stateIn('OTHER')).toBe('idle');
 });

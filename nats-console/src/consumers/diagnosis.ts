@@ -1,10 +1,14 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { explain } from '../nats';
+import { type Finding, streamsOf } from '../overview/findings';
 import type { LiveFindings } from '../overview/use-findings';
 import { plural } from '../ui/format';
 
+/** The most urgent last. */
+const STATES = ['idle', 'ok', 'silenced', 'paused', 'unknown', 'warning', 'stuck', 'failing', 'losing'] as const;
+
 export interface Diagnosis {
-  state: 'ok' | 'idle' | 'paused' | 'warning' | 'stuck' | 'failing' | 'losing' | 'silenced' | 'unknown';
+  state: (typeof STATES)[number];
   sentence: string;
   advice: string;
 }
@@ -12,11 +16,11 @@ export interface Diagnosis {
 const PROBLEMS: Record<string, Diagnosis['state']> = { consumer_failing: 'failing', consumer_missed: 'losing' };
 const HAVE_COUNT_IN_TITLE = ['consumer_missed', 'consumer_gave_up'];
 
-/** Words what the server has found about a consumer, in the findings of its stream. Nothing is judged here. */
+/** Words what the server has found about a consumer. Nothing is judged here. */
 export function diagnose(info: ConsumerInfo, { report, error }: LiveFindings): Diagnosis {
   if (error) return plain('unknown', `Not checked. ${explain(error)}`);
   if (!report) return plain('unknown', 'Checking.');
-  const finding = report.findings.find(({ consumer }) => consumer === info.name);
+  const finding = report.findings.find((each) => isAbout(each, info));
   if (finding) {
     const state = finding.severity === 'problem' ? (PROBLEMS[finding.kind] ?? 'stuck') : 'warning';
     const sentence = HAVE_COUNT_IN_TITLE.includes(finding.kind) ? `${finding.title}. ${finding.cause}` : finding.cause;
@@ -32,12 +36,23 @@ export function diagnose(info: ConsumerInfo, { report, error }: LiveFindings): D
   );
   if (gap) return plain('unknown', `${gap.title}. ${gap.cause}`);
   if (leader && !report.checked.includes(leader)) return plain('unknown', `Not checked: ${leader} has not reported.`);
-  const silenced = report.silenced.find(({ consumer }) => consumer === info.name);
+  const silenced = report.silenced.find((each) => isAbout(each, info));
   if (silenced) return { state: 'silenced', sentence: `${silenced.title}.`, advice: `Silenced: ${silenced.reason}` };
   const backlog = info.num_pending + info.num_ack_pending;
   return backlog > 0
     ? plain('ok', `${plural(backlog, 'message')} to process.`)
     : plain('idle', 'There is nothing to deliver.');
+}
+
+/** The worst diagnosis among the partitions of a consumer. */
+export function diagnoseAll(infos: ConsumerInfo[], findings: LiveFindings): Diagnosis | undefined {
+  return infos.map((info) => diagnose(info, findings)).sort((a, b) => urgencyOf(b) - urgencyOf(a))[0];
+}
+
+export const urgencyOf = ({ state }: Diagnosis) => STATES.indexOf(state);
+
+function isAbout(finding: Finding, { name, stream_name }: ConsumerInfo): boolean {
+  return finding.consumer === name && (finding.stream === stream_name || streamsOf(finding).includes(stream_name));
 }
 
 const plain = (state: Diagnosis['state'], sentence: string): Diagnosis => ({ state, sentence, advice: '' });

@@ -1,7 +1,7 @@
 import { BellOff, CircleHelp, LoaderCircle } from 'lucide-react';
 import { Link } from 'react-router';
 import { type Session, useSession } from '../nats';
-import { Ago, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
+import { Ago, Facts, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
 import { type Finding, failures, inOrder, partitionsOf, TOPICS, verdictOf } from './findings';
 import { SilenceButton } from './SilenceButton';
 import { useFindings } from './use-findings';
@@ -95,7 +95,7 @@ function Silenced({ findings }: { findings: Finding[] }) {
 }
 
 function Item({ finding }: { finding: Finding }) {
-  const { severity, title, cause, remedy, since, account_name } = finding;
+  const { severity, title, cause, remedy, since, last, account_name } = finding;
   const { label, tone, Icon } = SEVERITIES[severity];
   const session = useSession();
   const to = pageAbout(finding, session);
@@ -104,15 +104,15 @@ function Item({ finding }: { finding: Finding }) {
       <Icon role="img" aria-label={label} />
       <div>
         <strong>{to ? <Link to={to}>{title}</Link> : title}</strong>
-        <p className="muted">
-          {session.isSystem && account_name && `In account ${account_name}. `}
-          {partitionsOf(finding)} {cause} {remedy}{' '}
-          {since && (
-            <>
-              Noticed <Ago time={since} />.
-            </>
-          )}
-        </p>
+        <Facts
+          facts={{
+            Account: session.isSystem && account_name,
+            Cause: `${partitionsOf(finding)} ${cause}`.trim(),
+            Remedy: remedy,
+            Noticed: since && <Ago time={since} />,
+            'Last occurred': last && <Ago time={last} />,
+          }}
+        />
         <SilenceButton finding={finding} />
       </div>
     </li>

@@ -32,6 +32,8 @@ export interface Finding {
   cause: string;
   remedy: string;
   since?: string;
+  /** When it last occurred, if it is an event and no state. */
+  last?: string;
   can_be_silenced?: boolean;
   silenced_by_stream?: boolean;
   /** Why an operator has silenced it. */
@@ -80,12 +82,14 @@ export function merge(pages: Findingsz[], silent: string[]): Report {
   };
 }
 
-/** Of the findings with one id, which several servers report, the most severe stays, with the partitions of all. */
+/** Of the findings with one id, which several servers report, the most severe stays, with the partitions and the last occurrence of all. */
 export function inOrder(findings: Finding[]): Finding[] {
   const topics = Object.keys(TOPICS);
   const seen = new Set<string>();
   const partitions = new Map<string, number[]>();
-  for (const { id, partitions: own } of findings) {
+  const lasts = new Map<string, string>();
+  for (const { id, partitions: own, last } of findings) {
+    if (last && Date.parse(last) >= Date.parse(lasts.get(id) ?? last)) lasts.set(id, last);
     if (own)
       partitions.set(
         id,
@@ -94,6 +98,7 @@ export function inOrder(findings: Finding[]): Finding[] {
   }
   return findings
     .map((each) => (each.partitions ? { ...each, partitions: partitions.get(each.id) } : each))
+    .map((each) => (each.last ? { ...each, last: lasts.get(each.id) } : each))
     .toSorted(
       (a, b) =>
         SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||

@@ -53,6 +53,8 @@ export interface ConsumerTotals {
   stream: string;
   /** The consumers that were added up; undefined for a stream without partitions. */
   parts?: ConsumerInfo[];
+  /** Those, or the only one. */
+  infos: ConsumerInfo[];
   pending: number;
   ackPending: number;
   redelivered: number;
@@ -72,6 +74,7 @@ export function sumConsumers(consumers: ConsumerInfo[], streams: PartitionedStre
       name: info.name,
       stream: whole ?? info.stream_name,
       parts: whole ? [...(sum?.parts ?? []), info] : undefined,
+      infos: [...(sum?.infos ?? []), info],
       pending: (sum?.pending ?? 0) + info.num_pending,
       ackPending: (sum?.ackPending ?? 0) + info.num_ack_pending,
       redelivered: (sum?.redelivered ?? 0) + info.num_redelivered,

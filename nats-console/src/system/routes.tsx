@@ -5,6 +5,7 @@ import { useSession } from '../nats';
 import { Empty, Page } from '../ui';
 import { AccountStreamPage } from './assets/AccountStreamPage';
 import { ConnectionsPage } from './connections/ConnectionsPage';
+import { RefusalsPage } from './refusals/RefusalsPage';
 import { ServerPage } from './servers/ServerPage';
 import { ServersPage } from './servers/ServersPage';
 
@@ -15,6 +16,7 @@ export const routes: RouteObject[] = [
     children: [
       { path: '/servers', Component: ServersPage },
       { path: '/servers/:name', Component: ServerPage },
+      { path: '/refusals', Component: RefusalsPage },
       { path: '/accounts/:account/streams/:stream', Component: AccountStreamPage },
     ],
   },

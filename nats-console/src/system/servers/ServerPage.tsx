@@ -27,6 +27,7 @@ import { LinksCard, serverLink } from './LinksCard';
 import { OperationsCard } from './OperationsCard';
 import { ServerBadges } from './ServerBadges';
 import { isMetaLeader, type MissingServer, type Server, type System, useSystem } from './system';
+import { VitalsCard } from './VitalsCard';
 import { certificatesOf } from './varz';
 
 const PROBLEMS_MAX = 5;
@@ -127,6 +128,7 @@ function Running({ server, loadedAt }: { server: Server; loadedAt: number }) {
           detail={`of ${formatPercent(100 * varz.cores)} on ${plural(varz.cores, 'core')}`}
         />
       </Stats>
+      {varz.vitals && <VitalsCard vitals={varz.vitals} />}
       <TrafficCharts server={name} samples={samples} />
       <div className="columns">
         <Card title="CPU">

@@ -6,6 +6,30 @@ interface Port {
   tls_cert_not_after?: string;
 }
 
+/** The durations are those of the recent past, in nanoseconds. */
+export interface Timings {
+  count: number;
+  mean: number;
+  max: number;
+}
+
+export interface LostLink {
+  kind: string;
+  server: string;
+  lost: number;
+  last: string;
+  reason: string;
+  flapping: boolean;
+}
+
+export interface Vitals {
+  heap: { live: number; max: number; full: boolean };
+  disk?: { syncs: Timings; running: number; slow: boolean; failures: number; write_error?: string };
+  commits?: Timings;
+  links?: { lost: Record<string, number>; recent: LostLink[] };
+  clock?: { offset: number; wrong: boolean; peers: { server: string; offset: number; wrong: boolean }[] };
+}
+
 export interface Varz extends Port, Traffic {
   product?: string;
   version: string;
@@ -34,6 +58,8 @@ export interface Varz extends Port, Traffic {
   websocket?: Port;
   mqtt?: Port;
   console_tls_cert_not_after?: string;
+  /** Servers up to 0.5.0 send none. */
+  vitals?: Vitals;
   jetstream?: {
     config?: { max_memory: number; max_storage: number; store_dir?: string; domain?: string };
     stats?: { memory: number; storage: number; reserved_storage: number; api: { total: number; errors: number } };

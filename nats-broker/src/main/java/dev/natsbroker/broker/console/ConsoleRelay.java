@@ -30,7 +30,7 @@ final class ConsoleRelay {
 
     private static final List<String> OF_ALL = List.of("PING", "PING.IDZ", "PING." + History.REQUEST);
     private static final List<String> OF_SERVER =
-            List.of("VARZ", "CONNZ", "JSZ", "HEALTHZ", "FINDINGSZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "KICK");
+            List.of("VARZ", "CONNZ", "JSZ", "HEALTHZ", "FINDINGSZ", "REFUSALZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "KICK");
     private static final String REFUSAL =
             "only the console of a server without accounts and logins may ask this; sign in to the system account";
     private static final char SID = 'c';

@@ -62,7 +62,8 @@ enum PageService {
     FINDINGSZ(
             "/findingsz",
             new Table().text("account", "acc").text("stream", "stream").numbers("limit")),
-    EXPVARZ("/debug/vars", new Table()),
+    REFUSALZ("/refusalz", new Table().text("cause", "cause")),
+EXPVARZ("/debug/vars", new Table()),
     IPQUEUESZ("/ipqueuesz", new Table().flags("all").text("filter", "queues")),
     PROFILEZ("/profilez", new Table().text("name", "name").numbers("debug", "duration")),
     RAFTZ("/raftz", new Table().text("account", "acc").text("group", "group")),

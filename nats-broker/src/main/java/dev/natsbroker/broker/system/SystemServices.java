@@ -54,7 +54,8 @@ public final class SystemServices {
             "JSZ",
             "HEALTHZ",
             "FINDINGSZ",
-            "EXPVARZ",
+            "REFUSALZ",
+"EXPVARZ",
             "PROFILEZ",
             "IPQUEUESZ",
             "RAFTZ");
