@@ -93,6 +93,29 @@ public interface Disk {
         delete(path);
     }
 
+    /**
+     * Deletes files or whole directories, in this order, that do no harm if they stay or come back. The disk of a running store does not fail
+     * then: it hides what is left, and tries again later.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default void discard(Path... paths) throws IOException {
+        for (Path path : paths) {
+            Folders.remove(this, path);
+        }
+    }
+
+    /**
+     * Whether something at or below {@code path} was {@linkplain #discard discarded}, and is still there.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default boolean hasUndeleted(Path path) {
+        return false;
+    }
+
     /** Makes the entries of {@code directory} (created, renamed and deleted files) durable. */
     void syncDirectory(Path directory) throws IOException;
 

@@ -9,7 +9,9 @@ import java.util.Objects;
 /** Recursive operations on directories. Blocks on disk I/O. */
 public final class Folders {
 
-    private Folders() {}
+    private static final String TRASH = ".deleted-";
+
+private Folders() {}
 
     /** Deletes a file, or a directory with all its content, if it exists. */
     public static void remove(Disk disk, Path path) throws IOException {
@@ -19,6 +21,44 @@ public final class Folders {
             }
         }
         disk.delete(path);
+    }
+
+    /** Frees the name of a directory, even if its content cannot be deleted. The caller syncs its parent, and clears the trash in that at a start. */
+    public static void vacate(Disk disk, Path folder) throws IOException {
+        if (isTrash(folder)) {
+            disk.discard(folder);
+            return;
+        }
+        try {
+            remove(disk, folder);
+        } catch (IOException e) {
+            Path trash = unusedTrash(disk, folder, "rest");
+            disk.move(folder, trash);
+            disk.discard(trash);
+        }
+    }
+
+    /** A free name beside {@code folder} that marks a directory as deleted. */
+    public static Path unusedTrash(Disk disk, Path folder, String label) {
+        Path trash = folder.resolveSibling(TRASH + label);
+        for (int i = 2; disk.exists(trash) || disk.hasUndeleted(trash); i++) {
+            trash = folder.resolveSibling(TRASH + label + '-' + i);
+        }
+        return trash;
+    }
+
+    /** Whether it has such a name. */
+    public static boolean isTrash(Path path) {
+        return String.valueOf(path.getFileName()).startsWith(TRASH);
+    }
+
+    /** {@link Disk#discard} for a file that may be large, see {@link Disk#deleteInSteps}. */
+    public static void discardInSteps(Disk disk, Path file) throws IOException {
+        try {
+            disk.deleteInSteps(file);
+        } catch (IOException e) {
+            disk.discard(file, file.resolveSibling(file.getFileName() + ".tmp"));
+        }
     }
 
     /** Durably creates a directory and its parents. */

@@ -10,7 +10,8 @@ public final class DiskVitals {
     private final LongSupplier nanoTime;
     private final SyncTimes syncs;
     private final RecentDurations commits = new RecentDurations();
-    private final AtomicLong failures = new AtomicLong();
+    private final UndeletedFiles undeleted = new UndeletedFiles();
+private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String writeError;
 
     /** @param nanoTime the time in which the disk works */
@@ -24,7 +25,9 @@ public final class DiskVitals {
         return new TimedDisk(disk, syncs, failures::incrementAndGet);
     }
 
-    public SyncTimes syncs() {
+    public UndeletedFiles undeleted() { return undeleted; }
+
+public SyncTimes syncs() {
         return syncs;
     }
 

@@ -53,14 +53,14 @@ final class LogScan {
     private void findSegments() throws IOException {
         for (Path path : disk.list(directory)) {
             if (path.toString().endsWith(LogSegments.SPARE)) {
-                disk.delete(path);
+                disk.discard(path);
             }
         }
         for (LogSegment segment : LogSegment.list(disk, directory)) {
             if (segment.first() > logIndex.base().index()) {
                 segments.add(segment);
             } else {
-                disk.delete(segment.path());
+                disk.discard(segment.path());
             }
         }
     }

@@ -117,7 +117,7 @@ final class LogSegments implements AutoCloseable {
         try {
             copy(whole, rest, unfinished);
         } catch (DiskFullException e) {
-            disk.delete(unfinished);
+            disk.discard(unfinished);
             return false;
         }
         disk.move(unfinished, rest.path());
@@ -200,19 +200,20 @@ final class LogSegments implements AutoCloseable {
         for (LogSegment segment : List.copyOf(byFirst.headMap(index, true).values())) {
             byFirst.remove(segment.first());
             if (recycles && spares.size() < SPARES_MAX) {
-                Path spare = spareOf(segment);
-                disk.move(segment.path(), spare);
-                spares.add(spare);
-            } else {
-                disk.delete(segment.path());
+                recycle(segment); } else { disk.discard(segment.path());
             }
         }
         entryData.release(index);
     }
 
-    void deleteSpares() throws IOException {
+    private void recycle(LogSegment segment) throws IOException {
+Path spare = spareOf(segment);
+try { disk.move(segment.path(), spare); spares.add(spare); } catch (IOException e) { disk.discard(segment.path(), spare); }
+}
+
+void deleteSpares() throws IOException {
         for (Path spare = spares.poll(); spare != null; spare = spares.poll()) {
-            disk.delete(spare);
+            disk.discard(spare);
         }
     }
 

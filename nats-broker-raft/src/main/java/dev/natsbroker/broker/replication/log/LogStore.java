@@ -204,7 +204,7 @@ public final class LogStore implements AutoCloseable {
      * Compacts the log up to the committed entry {@code index}, and leaves nothing of those entries in any file. Appends wait only for the start of
      * a new file.
      *
-     * @return false if the disk has no space to copy the entries that share a file with them; the log remains usable
+     * @return false if the disk has no space to copy the entries that share a file with them, or cannot delete a file; the log remains usable
      */
     public boolean erase(long index) throws IOException {
         AtomicBoolean isErased = new AtomicBoolean();
@@ -222,7 +222,7 @@ public final class LogStore implements AutoCloseable {
                 compact(index, false);
             }
             isErased.set(
-                    logIndex().base().index() >= index && directory.entryData().erase(index));
+                    logIndex().base().index() >= index && directory.entryData().erase(index) && !directory.disk().hasUndeleted(directory.path()));
         });
         return isErased.get();
     }

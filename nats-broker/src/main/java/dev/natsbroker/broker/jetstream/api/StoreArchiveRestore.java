@@ -164,10 +164,10 @@ final class StoreArchiveRestore {
         return text.replace(folder.path().toString(), "archive");
     }
 
-    /** Deletes the unpacked files. If that fails, the next start does it. */
+    /** Deletes the unpacked files.  */
     void close() {
         inBackground(() -> {
-            Folders.remove(folder.disk(), folder.path());
+            folder.disk().discard( folder.path());
             return true;
         });
     }

@@ -134,7 +134,7 @@ public final class BlobFiles {
                     file.force();
                 }
             } else if (isBlob(path) || BlobErasure.isUnfinished(path)) {
-                disk.delete(path);
+                disk.discard(path);
             }
         }
     }
@@ -167,7 +167,7 @@ public final class BlobFiles {
         });
         for (Blob blob : needless) {
             blob.close();
-            disk.delete(blob.path());
+            disk.discard(blob.path());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import java.nio.file.Path;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
@@ -137,8 +138,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);
         StartReport.print(setup.log(), setup.options(), sizes, root.path(), opened.cipher());
         sizes.warnIfBeyond(heap, setup.log());
-        JetStream jetStream =
-                new JetStream(setup.withDisk(vitals.watch(opened.disk())), setup.disk(), root, sizes, heap, vitals);
+        Disk disk = vitals.undeleted().over(vitals.watch(opened.disk()));
+JetStream jetStream = new JetStream(setup.withDisk(disk), setup.disk(), root, sizes, heap, vitals);
         try {
             jetStream.recover();
         } catch (IOException | RuntimeException e) {
@@ -159,9 +160,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     private void recover() throws IOException {
         reserve.giveUp(); // a recovery may need the space
-        if (setup.disk().exists(root.scratch())) {
-            Folders.remove(setup.disk(), root.scratch());
-        }
+        for (Path temporary : setup.disk().list(root.scratch())) { setup.disk().discard(temporary); }
         JetStreamRecovery recovery = new JetStreamRecovery(setup, root, logs.recovery(), stores);
         try {
             recovery.run();
@@ -178,7 +177,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         }
         reserve.restore(); // before a lane opens it
         lanes.forEach(maintenance::start); // which would take the missing reserve for a full disk
-    }
+setup.control().execute(() -> diskVitals.undeleted().watch(setup.control().timers(), setup.storage().background(), setup.log()));
+}
 
     private void keepIfComplete(JetStreamRecovery.Recovered stream) {
         if (stream.definition().assignment().equals(StreamDefinition.RESTORING)) {

@@ -267,14 +267,13 @@ final class JournalFile {
         }
     }
 
-    /** On the sync thread: renames the file to a spare, keeping at most {@code most} bytes. */
-    void retire(long most) throws IOException {
+    /** On the sync thread: renames the file to a spare, keeping at most {@code most} bytes. Returns false if it cannot be renamed. */
+boolean retire(long most) throws IOException {
         endWithASector(most);
         allocated = file.size();
         Path spare = path.resolveSibling(id.name(BlockFormat.SPARE));
-        disk.move(path, spare);
-        path = spare;
-        disk.delete(path.resolveSibling(id.name(BlockFormat.BEGUN)));
+        try { disk.delete(path.resolveSibling(id.name(BlockFormat.BEGUN))); disk.move(path, spare); } catch (IOException e) { return false; }
+path = spare; return true;
     }
 
     /** Called once the file is a spare: planned writes may have run out of space, or been truncated. */
@@ -292,8 +291,6 @@ final class JournalFile {
 
     /** On the sync thread. */
     void delete() throws IOException {
-        close();
-        disk.delete(path.resolveSibling(id.name(BlockFormat.BEGUN)));
-        disk.delete(path);
+        close(); disk.discard(path.resolveSibling(id.name(BlockFormat.BEGUN)), path);
     }
 }

@@ -32,7 +32,11 @@ final class LaneRecovery {
     private final Disk disk;
     private final Path directory;
     private final List<Path> files = new ArrayList<>();
-    private final RecoveredBlobs blobs;
+    
+/** Those without a torn block, in which a later recovery would find nothing beyond its checkpoint. */
+private final List<Path> wholeFiles = new ArrayList<>();
+
+private final RecoveredBlobs blobs;
     private final List<Path> foreignFiles = new ArrayList<>();
     private final List<Damage> damages = new ArrayList<>();
     /** The reported damages whose descriptions may be extended after salvage. */
@@ -163,7 +167,9 @@ final class LaneRecovery {
                         blobs.check(block, reader.stubOf(block));
                     }
                 }
-                places.add(id, path, reader.incomplete(), reader.isBroken(found));
+                boolean isBroken = reader.isBroken(found);
+places.add(id, path, reader.incomplete(), isBroken);
+if (!isBroken && reader.incomplete().isEmpty()) { wholeFiles.add(path); }
                 if (reader.mended() > 0) {
                     mended.add(path + " had " + reader.mended()
                             + " blocks with one flipped bit each, which was corrected");
@@ -345,10 +351,17 @@ final class LaneRecovery {
         }
     }
 
-    void deleteSpares() throws IOException {
+    private void discardWholeFiles() throws IOException {
+for (Path file : wholeFiles) {
+FileId id = Objects.requireNonNull(FileId.parse(file));
+disk.discard(file.resolveSibling(id.name(BlockFormat.BEGUN)), file);
+}
+}
+
+void deleteSpares() throws IOException {
         for (Path path : disk.list(directory)) {
             if (FileId.parse(path) != null && path.toString().endsWith(BlockFormat.SPARE)) {
-                disk.delete(path);
+                disk.discard(path);
             }
         }
     }
@@ -361,6 +374,7 @@ final class LaneRecovery {
     void finish(long position) throws IOException {
         CheckpointMarker.write(disk, directory, position);
         // Markers first: after a kill they would indicate that the files are missing.
+if (damages.isEmpty()) { discardWholeFiles(); }
         for (Path path : disk.list(directory)) {
             if (path.toString().endsWith(BlockFormat.BEGUN)) {
                 disk.delete(path);
@@ -370,8 +384,7 @@ final class LaneRecovery {
             FileId id = Objects.requireNonNull(FileId.parse(file));
             if (!damages.isEmpty()) {
                 disk.move(file, file.resolveSibling(id.name(BlockFormat.DAMAGED)));
-            } else {
-                disk.delete(file);
+            } else if (!wholeFiles.contains(file)) { disk.delete(file);
             }
         }
         blobs.finish(!damages.isEmpty());

@@ -85,7 +85,7 @@ final class RecoveredBlobs {
             if (isDamaged) {
                 disk.move(path, path.resolveSibling(path.getFileName() + BlockFormat.DAMAGED));
             } else {
-                disk.delete(path);
+                disk.discard(path);
             }
         }
     }

@@ -26,8 +26,8 @@ record CopyLeftovers(ReplicaFiles files) {
             disk.syncDirectory(files.root());
         }
         if (disk.exists(files.data())) { // otherwise they may be all that is left of this replica
-            Folders.remove(disk, incoming);
-            Folders.remove(disk, files.root().resolve("outdated"));
+            disk.discard( incoming);
+            disk.discard( files.root().resolve("outdated"));
         }
     }
 

@@ -29,7 +29,7 @@ public record EndedReplica(ReplicaContext context, Path directory) {
 
     /** Deletes it. */
     public void remove() throws IOException {
-        Folders.remove(context.disk(), directory);
+        context.disk().discard( directory);
     }
 
     /** Sets the replica aside, because it may hold data that the cluster has abandoned. A later replica at the same path is empty, and is deleted. */

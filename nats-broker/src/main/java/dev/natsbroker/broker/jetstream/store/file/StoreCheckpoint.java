@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.SideBySide;
@@ -181,9 +182,9 @@ final class StoreCheckpoint implements CheckpointWork {
     private void cleanUp(Disk disk) throws IOException {
         for (Path path : obsolete) {
             if (StreamFiles.segmentName(path) == null) {
-                disk.delete(path);
+                disk.discard(path);
             } else {
-                disk.deleteInSteps(path);
+                Folders.discardInSteps(disk, path);
             }
         }
         consumers.deleteObsolete(disk, context.files());

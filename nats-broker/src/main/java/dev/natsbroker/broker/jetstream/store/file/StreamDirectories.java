@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.disk.Folders;
 import static dev.natsbroker.broker.disk.Folders.remove;
 
 import dev.natsbroker.broker.disk.Disk;
@@ -37,8 +38,8 @@ public final class StreamDirectories {
         }
         List<Path> found = new ArrayList<>();
         for (Path path : list(disk, parent)) {
-            if (StreamFiles.isTrash(path) || isHalfMade(disk, path)) {
-                remove(disk, path);
+            if (Folders.isTrash(path) || isHalfMade(disk, path)) {
+                Folders.vacate(disk, path);
             } else if (disk.isDirectory(path)) {
                 found.add(path);
             }
@@ -83,15 +84,15 @@ public final class StreamDirectories {
                 throw new UnreadableStoreException(
                         directory, "a stream directory already exists", "Move it away. Nothing was changed.");
             }
-            remove(disk, directory);
+            Folders.vacate(disk, directory);
         }
         // Built under the name of a deleted stream, so that a partial directory is never visible.
-        StreamFiles files = new StreamFiles(new StreamFiles(directory).trash(description.asset()));
+        StreamFiles files = new StreamFiles(new StreamFiles(directory).trash(disk, description.asset()));
         try {
             fill(context, files, description);
             disk.move(files.directory(), directory);
         } catch (IOException e) {
-            remove(disk, files.directory());
+            disk.discard(files.directory());
             throw e;
         }
         disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
@@ -144,7 +145,7 @@ public final class StreamDirectories {
     static void trash(StoreContext context) {
         Disk disk = context.disk();
         StreamFiles files = context.files();
-        Path trash = files.trash(context.asset());
+        Path trash = files.trash(disk, context.asset());
         try {
             disk.move(files.directory(), trash);
             Path parent = trash.getParent();
@@ -155,15 +156,15 @@ public final class StreamDirectories {
             throw new UncheckedIOException("Cannot delete the stream in " + files.directory(), e);
         }
         context.background().execute(() -> {
-            try {
-                for (Path file : disk.list(new StreamFiles(trash).messages())) {
-                    disk.deleteInSteps(file);
-                }
-                remove(disk, trash);
+            try { discardInSteps(disk, trash);
             } catch (IOException e) {
                 // the next start retries
                 return;
             }
         });
     }
+
+private static void discardInSteps(Disk disk, Path trash) throws IOException {
+try { for (Path file : disk.list(new StreamFiles(trash).messages())) { disk.deleteInSteps(file); } } finally { disk.discard(trash); }
+}
 }

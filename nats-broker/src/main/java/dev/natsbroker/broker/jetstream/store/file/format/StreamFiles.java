@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.format;
 
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ public record StreamFiles(Path directory) {
     private static final Pattern INDEX = Pattern.compile("(\\d{20})(?:\\.(\\d{1,9}))?\\.idx");
     private static final Pattern IDS = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})\\.ids");
     private static final Pattern PRODUCERS = Pattern.compile("(\\d{1,18})\\.producers");
-    private static final String TRASH = ".deleted-";
+    
     private static final String STATE = ".state";
     private static final String COPY = ".copy";
     private static final String PACK = ".pack";
@@ -249,13 +250,10 @@ public record StreamFiles(Path directory) {
         }
     }
 
-    public Path trash(long asset) {
-        return directory.resolveSibling(TRASH + asset);
+    public Path trash(Disk disk, long asset) { return Folders.unusedTrash(disk, directory, Long.toString(asset));
     }
 
-    public static boolean isTrash(Path path) {
-        return String.valueOf(path.getFileName()).startsWith(TRASH);
-    }
+    
 
     /** Syncs the stream's directories. */
     public void sync(Disk disk) throws IOException {

@@ -52,8 +52,8 @@ final class IdFiles {
                 .filter(name -> name.checkpoint() <= number)
                 .forEach(name -> parts.merge(name.part(), name.checkpoint(), Math::max));
         for (PartName name : found) {
-            if (!Long.valueOf(name.checkpoint()).equals(parts.get(name.part()))) {
-                context.disk().delete(context.files().ids(name.part(), name.checkpoint()));
+            Path path = context.files().ids(name.part(), name.checkpoint());
+if (name.checkpoint() > number) { context.disk().delete(path); } else if (!Long.valueOf(name.checkpoint()).equals(parts.get(name.part()))) { context.disk().discard(path);
             }
         }
         if (found.size() > parts.size()) {

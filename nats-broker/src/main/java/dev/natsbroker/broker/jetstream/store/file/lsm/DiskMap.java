@@ -74,7 +74,7 @@ public final class DiskMap {
             opened.runs().forEach(run -> unused.remove(files.run(run.id())));
         }
         for (Path path : unused) {
-            files.disk().delete(path);
+            if (checkpoint == null || files.isManifestFrom(path, checkpoint.number())) { files.disk().delete(path); } else { files.disk().discard(path); }
         }
         if (!unused.isEmpty()) {
             files.disk()

@@ -237,7 +237,7 @@ final class RunSet {
         if (id < unlistedFrom) {
             obsolete.add(files.run(id));
         } else {
-            files.disk().delete(files.run(id));
+            files.disk().discard(files.run(id));
         }
     }
 

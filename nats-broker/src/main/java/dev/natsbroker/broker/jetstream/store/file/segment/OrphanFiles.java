@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
+import java.util.Objects;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.BlobName;
@@ -45,7 +46,7 @@ final class OrphanFiles {
     private void removeUnfinished(List<Path> files) throws IOException {
         for (Path path : files) {
             if (FileFrame.isTemporary(path)) {
-                disk.delete(path);
+                disk.discard(path);
             }
         }
     }
@@ -62,9 +63,9 @@ final class OrphanFiles {
                 continue;
             }
             if (StreamFiles.indexName(path) != null) {
-                disk.delete(path);
+                disk.discard(path);
             } else if (StreamFiles.segmentName(path) != null) {
-                removeIfOurs(path);
+                removeIfOurs(path, isSuperseded(path, checkpoint));
             }
         }
     }
@@ -86,7 +87,17 @@ final class OrphanFiles {
         disk.syncDirectory(context.files().messages());
     }
 
-    private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
+    /** Whether the checkpoint covers its first sequence. A later segment might be taken for the end of the stream if it stayed. */
+private static boolean isSuperseded(Path path, CheckpointFile checkpoint) {
+StreamFiles.SegmentName name = Objects.requireNonNull(StreamFiles.segmentName(path));
+return name.first() <= checkpoint.last();
+}
+
+private void remove(Path segment, boolean isSuperseded) throws IOException {
+if (isSuperseded) { disk.discard(segment); } else { disk.delete(segment); }
+}
+
+private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
         if (name.first() > end.segment() || name.first() == end.segment() && name.generation() > end.generation()) {
             disk.delete(path);
         } else if (name.first() == end.segment() && name.generation() == end.generation()) {
@@ -113,8 +124,7 @@ final class OrphanFiles {
             boolean isUnlinked = blob != null ? !links.has(blob) : segment != null && !withBlobs.contains(segment);
             if (isUnlinked && mayHoldLost) {
                 FileFrame.putAside(disk, path);
-            } else if (isUnlinked) {
-                disk.delete(path);
+            } else if (isUnlinked) { disk.discard(path);
             }
         }
     }
@@ -131,7 +141,7 @@ final class OrphanFiles {
         }
     }
 
-    private void removeIfOurs(Path path) throws IOException {
+    private void removeIfOurs(Path path, boolean isSuperseded) throws IOException {
         SegmentHeader header;
         boolean isBlank;
         try (DiskFile file = disk.openExisting(path)) {
@@ -141,8 +151,7 @@ final class OrphanFiles {
         if (header != null && !context.owns(header.asset())) {
             context.damage().report(path + " belongs to stream number " + header.asset() + ": left as it is");
         } else if (!rest.keep(path)) {
-            if (header != null || isBlank) {
-                disk.delete(path);
+            if (header != null || isBlank) { remove(path, isSuperseded);
             } else {
                 FileFrame.putAside(disk, path);
                 context.damage().mended(path + " is damaged and not needed: kept with the suffix .damaged");
