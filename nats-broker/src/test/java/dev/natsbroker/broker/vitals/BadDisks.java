@@ -8,6 +8,12 @@ public final class BadDisks {
         disk.syncs().begin();
     }
 
+    /** Returns what ends it. */
+    public static Runnable beginSync(DiskVitals disk) {
+        long began = disk.syncs().begin();
+        return () -> disk.syncs().end(began, true);
+    }
+
     public static void failProbes(DiskVitals disk) {
         disk.writeError("Read-only file system");
     }

@@ -50,6 +50,10 @@ final class AdversarialGroup {
     private final Set<String> voters;
     private final List<Entry> committed = new ArrayList<>();
     private final Deque<byte[]> proposed = new ArrayDeque<>();
+
+    /** When each of those is on the disks of the leader and of a majority. */
+    private final Deque<Long> syncedAt = new ArrayDeque<>();
+
     private final Map<String, Stored> disks = new HashMap<>();
     private final Map<String, Member> members = new TreeMap<>();
     /** Those that have lost their logs: they count among the voters, but do not vote before a leader has admitted them. */
@@ -59,6 +63,7 @@ final class AdversarialGroup {
     private long term;
     private long committedAt;
     private long proposedAt;
+    private long termEndedAt;
 
     AdversarialGroup(World world, Set<String> initialMembers) {
         this.world = world;
@@ -109,8 +114,10 @@ final class AdversarialGroup {
         if (leader != null && !(leader.isEligible && hasQuorum(leader)) && world.random.nextInt(3) == 0) {
             endTerm();
         }
-        List<Member> candidates =
-                members.values().stream().filter(this::mayLead).toList();
+        List<Member> candidates = members.values().stream()
+                .filter(this::mayLead)
+                .filter(this::hasSyncedElection)
+                .toList();
         if (leader == null && !candidates.isEmpty() && world.hasPassed(LEASE, committedAt)) {
             elect(world.any(candidates));
         }
@@ -127,12 +134,39 @@ final class AdversarialGroup {
                 && hasQuorum(member);
     }
 
+    /** Its vote, those of the others, and the entry that begins its term. */
+    private boolean hasSyncedElection(Member member) {
+        long nanos = commitNanos(member);
+        return nanos == 0 || world.nanoTime() - termEndedAt >= 3 * nanos;
+    }
+
+    private long commitNanos(Member from) {
+        long ofMajority = quorumOf(from).stream()
+                .mapToLong(member -> world.syncNanos(member.server))
+                .sorted()
+                .limit(voters.size() / 2 + 1)
+                .max()
+                .orElse(0);
+        return Math.max(world.syncNanos(from.server), ofMajority);
+    }
+
+    private void sync(Member from) {
+        long nanos = commitNanos(from);
+        syncedAt.add(proposedAt + nanos);
+        quorumOf(from).stream()
+                .filter(member -> world.syncNanos(member.server) > 0)
+                .forEach(member -> world.afterSync(member.server, this::commitNext));
+    }
+
     private long last() {
         return committed.size() - 1L;
     }
 
     private boolean reaches(Member one, Member other) {
-        return one.isAwake() && other.isAwake() && world.connects(one.server, other.server);
+        return one.isAwake()
+                && other.isAwake()
+                && world.carries(one.server, other.server)
+                && world.carries(other.server, one.server);
     }
 
     private List<Member> quorumOf(Member member) {
@@ -194,15 +228,18 @@ final class AdversarialGroup {
         }
         holders.forEach(member -> member.stored.last = last());
         proposed.clear();
+        syncedAt.clear();
         leader = null;
-        world.at(world.nanoTime() + unnoticed.toNanos(), old::depose);
+        termEndedAt = world.nanoTime();
+        world.at(termEndedAt + unnoticed.toNanos(), old::depose);
     }
 
     private void commitNext() {
         if (leader != null
                 && !proposed.isEmpty()
-                && world.nanoTime() - proposedAt >= world.commitDelay.toNanos()
+                && world.nanoTime() >= Math.max(proposedAt + world.commitDelay.toNanos(), syncedAt.element())
                 && append(leader, proposed.peek())) {
+            syncedAt.remove();
             proposed.remove();
             leader.known = last();
             leader.listener.confirmed(new LogPosition(term, last()));
@@ -254,7 +291,7 @@ final class AdversarialGroup {
         }
 
         boolean isAwake() {
-            return !isClosed && server.isAlive() && !server.isPaused();
+            return !isClosed && server.isAlive() && !server.isPaused() && !world.readOnly.contains(server.name);
         }
 
         void depose() {
@@ -279,6 +316,7 @@ final class AdversarialGroup {
                 proposed.add(block);
                 offered.offer(last() + proposed.size(), block);
                 proposedAt = world.nanoTime();
+                sync(this);
                 world.at(world.soon(10), AdversarialGroup.this::commitNext);
             }
         }

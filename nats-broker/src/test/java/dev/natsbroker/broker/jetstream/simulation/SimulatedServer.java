@@ -94,6 +94,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     final String name;
     final SimulatedDisk disk;
     final BusyThread streamThread;
+    long syncedAt;
     long pausedUntil;
     private long pausedFrom;
 
@@ -245,7 +246,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                             .forEach(each -> ownSources.add(each.group()));
                 }
                 world.servers.values().stream()
-                        .filter(other -> other != this && world.connects(this, other))
+                        .filter(other -> other != this && world.carries(this, other))
                         .forEach(other -> other.receiveSoon(copyOf(message), batch.marks()));
             }
             return true;
@@ -322,19 +323,19 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         SyncExecutor sync = new SyncExecutor() {
             @Override
             public void execute(Runnable force) {
-                thread.execute(force);
+                world.afterSync(SimulatedServer.this, () -> thread.execute(force));
             }
 
             @Override
             public void executeLater(Runnable work) {
-                thread.execute(work);
+                execute(work);
             }
         };
         Executor background = task -> {
             if (node == null || thread.isCurrent() && world.takingOver.containsKey(name)) {
                 task.run(); // a start waits for its helpers, and so does a conversion
             } else {
-                world.at(world.soon(5), () -> thread.execute(task));
+                world.at(world.soon(5), () -> sync.execute(task));
             }
         };
         FileStoreOptions smallFiles = new FileStoreOptions(1_024, 256, 1 << 20, 2, world.indexes);
@@ -474,7 +475,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         boolean isLost = isCall
                 && (losesCalls
                         || losesRepairs && new String(message, StandardCharsets.ISO_8859_1).contains("repair-page"));
-        if (other != null && world.connects(this, other) && !isLost) {
+        if (other != null && world.carries(this, other) && !isLost) {
             world.at(
                     arrivals.merge(server, world.soon(3), Math::max),
                     () -> other.receivers

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.SimulationTrace;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+import dev.natsbroker.broker.vitals.BadDisks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,15 @@ final class World implements ClusterClock {
     final Map<String, SimulatedServer> servers = new TreeMap<>();
     /** These servers reach each other, and no others. */
     final Set<String> cutOff = new TreeSet<>();
+
+    /** How long a sync takes on the servers with slow disks. */
+    final Map<String, Duration> syncTimes = new TreeMap<>();
+
+    /** These servers can write nothing to their logs. */
+    final Set<String> readOnly = new TreeSet<>();
+
+    /** Whether the messages from one server to another are lost, while the two count as connected. */
+    BiPredicate<String, String> loses = (from, to) -> false;
 
     /** These servers have a key from their next start on. */
     final Set<String> encrypting = new TreeSet<>();
@@ -131,6 +142,28 @@ final class World implements ClusterClock {
 
     boolean connects(SimulatedServer one, SimulatedServer other) {
         return one.isAlive() && other.isAlive() && cutOff.contains(one.name) == cutOff.contains(other.name);
+    }
+
+    boolean carries(SimulatedServer from, SimulatedServer to) {
+        return connects(from, to) && (from == to || !loses.test(from.name, to.name));
+    }
+
+    long syncNanos(SimulatedServer server) {
+        return syncTimes.getOrDefault(server.name, Duration.ZERO).toNanos();
+    }
+
+    /** Runs the task after one sync of the server's disk, which its vital signs show; at once unless that disk is slow. */
+    void afterSync(SimulatedServer server, Runnable task) {
+        long nanos = syncNanos(server);
+        if (nanos > 0) {
+            at(now + nanos, BadDisks.beginSync(server.diskVitals()));
+        }
+        server.syncedAt = Math.max(server.syncedAt, now + nanos);
+        if (server.syncedAt > now) {
+            at(server.syncedAt, task);
+        } else {
+            task.run();
+        }
     }
 
     <T> T any(Collection<T> several) {
