@@ -71,7 +71,6 @@ test('lists the consumers of all streams by lag, finds their clients, and resets
   await signIn('app', `/consumers?search=${stream}`);
   await expect(names).toHaveText(['late', 'idle']);
   await expect(page.getByRole('row', { name: /^idle/ })).toContainText('Idle');
-  await page.screenshot({ path: 'target/s1.png' });
   await expectAccessible(page);
   await button(page, 'Lag').click();
   await expect(names).toHaveText(['idle', 'late']);

@@ -45,7 +45,6 @@ test('finds a stuck consumer, dead letters and a full stream for each kind of us
     await visit('/?topic=consumers');
     const stuck = page.getByRole('listitem').filter({ hasText: `${consumer} of ${name} has no client` });
     await expect(stuck.getByRole('term')).toContainText(['Cause', 'Remedy']);
-    await page.screenshot({ path: 'target/s4.png' });
     await finding(page, `Consumer ${consumer} of ${name} has no client`).click();
     await expect(page.getByRole('heading', { name: consumer })).toBeVisible();
     await expect(page.getByText('Start the application')).toBeVisible();

@@ -12,7 +12,6 @@ for (const user of ['admin', 'observer'] as const) {
     await picture.getByRole('link', { name: /^east-1/ }).press('Enter');
     await expect(page.getByRole('region', { name: 'JetStream' })).toContainText('Free on the disk');
     await expect(page.getByRole('region', { name: 'Vital signs' })).toContainText(/Disk syncs.*Clock of east-2/);
-    await page.screenshot({ path: 'target/s2.png' });
     await page.getByRole('link', { name: 'Show connections' }).click();
     await expect(page.getByRole('row', { name: `console SYS ${user}` })).toContainText('east-1');
   });
@@ -28,7 +27,6 @@ test('shows whom a server has refused, and why', async ({ page, signIn, connectA
   await expect(page.getByRole('row', { name: subject })).toContainText('east-1');
   await expect(page.getByRole('term')).toHaveText(['Since the start', 'Remedy']);
   await expectAccessible(page);
-  await page.screenshot({ path: 'target/s3.png' });
 });
 
 test('only an administrator kicks a connection', async ({ page, signIn, connectAs }) => {

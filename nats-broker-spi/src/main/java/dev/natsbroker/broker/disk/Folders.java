@@ -11,7 +11,7 @@ public final class Folders {
 
     private static final String TRASH = ".deleted-";
 
-private Folders() {}
+    private Folders() {}
 
     /** Deletes a file, or a directory with all its content, if it exists. */
     public static void remove(Disk disk, Path path) throws IOException {

@@ -43,7 +43,7 @@ public final class SimulatedDisk implements Disk {
     private Predicate<Path> failingReads = path -> false;
     private Predicate<Path> failingWrites = path -> false;
     private Predicate<Path> undeletable = path -> false;
-private Predicate<Path> withoutSpace = path -> false;
+    private Predicate<Path> withoutSpace = path -> false;
     private Predicate<Path> failingOpens = path -> false;
     private boolean failsAllReads;
     private long failedReads;
@@ -232,13 +232,17 @@ private Predicate<Path> withoutSpace = path -> false;
     }
 
     /** Lets these files be neither deleted nor renamed. */
-public void failDeletes(Predicate<Path> files) { locked(() -> undeletable = files); }
+    public void failDeletes(Predicate<Path> files) {
+        locked(() -> undeletable = files);
+    }
 
-private void requireDeletable(Path path) throws IOException {
-if (names.get(path) != null && undeletable.test(path)) { throw new IOException("Simulated failure to delete " + path); }
-}
+    private void requireDeletable(Path path) throws IOException {
+        if (names.get(path) != null && undeletable.test(path)) {
+            throw new IOException("Simulated failure to delete " + path);
+        }
+    }
 
-/** Lets writes to these files find no space, having written nothing. */
+    /** Lets writes to these files find no space, having written nothing. */
     public void lackSpaceFor(Predicate<Path> files) {
         locked(() -> withoutSpace = files);
     }
@@ -350,7 +354,8 @@ if (names.get(path) != null && undeletable.test(path)) { throw new IOException("
     @Override
     public void move(Path from, Path to) throws IOException {
         call(() -> {
-            alive();requireDeletable(from);
+            alive();
+            requireDeletable(from);
             SimulatedFile file = names.get(from);
             if (file == null) {
                 throw new NoSuchFileException(from.toString());
@@ -387,7 +392,8 @@ if (names.get(path) != null && undeletable.test(path)) { throw new IOException("
     @Override
     public void delete(Path path) throws IOException {
         call(() -> {
-            alive();requireDeletable(path);
+            alive();
+            requireDeletable(path);
             SimulatedFile file = names.get(path);
             if (!names.list(path).isEmpty()) {
                 throw new DirectoryNotEmptyException(path.toString());

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.mqtt;
 
-import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Sparkplug;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
@@ -11,6 +10,7 @@ import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.runtime.Timers;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -135,12 +135,12 @@ final class PublishPipeline {
     }
 
     /** Like a PONG, the response says that all earlier messages are processed, unless they take so long that the client would give up. */
-void onPing() {
-    PendingPing ping = new PendingPing();
-    add(ping);
-    if (!ping.isAnswered) {
-        ping.timeout = device.loop().after(device.loop().options().mqtt().jsApiTimeout(), ping::timedOut);
-    }
+    void onPing() {
+        PendingPing ping = new PendingPing();
+        add(ping);
+        if (!ping.isAnswered) {
+            ping.timeout = device.loop().after(device.loop().options().mqtt().jsApiTimeout(), ping::timedOut);
+        }
     }
 
     private void respondAfter(CompletableFuture<Void> operation, int bytes, Runnable response) {
@@ -272,31 +272,31 @@ void onPing() {
     }
 
     /** A PINGREQ. */
-private final class PendingPing extends PendingPacket {
-    private Timers.@Nullable Timer timeout;
-    private boolean isAnswered;
+    private final class PendingPing extends PendingPacket {
+        private Timers.@Nullable Timer timeout;
+        private boolean isAnswered;
 
-    PendingPing() {
-        super(CONTROL_PACKET_BYTES);
-        state = State.DONE;
-    }
+        PendingPing() {
+            super(CONTROL_PACKET_BYTES);
+            state = State.DONE;
+        }
 
-    void timedOut() {
-        timeout = null;
-        respond();
-    }
+        void timedOut() {
+            timeout = null;
+            respond();
+        }
 
-    @Override
-    void respond() {
-        if (!isAnswered) {
-            isAnswered = true;
-            device.loop().cancel(timeout);
-            device.writer().pingResponse();
+        @Override
+        void respond() {
+            if (!isAnswered) {
+                isAnswered = true;
+                device.loop().cancel(timeout);
+                device.writer().pingResponse();
+            }
         }
     }
-}
 
-/** A PUBLISH. */
+    /** A PUBLISH. */
     private final class PendingMessage extends PendingPacket {
 
         final int qos;

@@ -63,7 +63,7 @@ enum PageService {
             "/findingsz",
             new Table().text("account", "acc").text("stream", "stream").numbers("limit")),
     REFUSALZ("/refusalz", new Table().text("cause", "cause")),
-EXPVARZ("/debug/vars", new Table()),
+    EXPVARZ("/debug/vars", new Table()),
     IPQUEUESZ("/ipqueuesz", new Table().flags("all").text("filter", "queues")),
     PROFILEZ("/profilez", new Table().text("name", "name").numbers("debug", "duration")),
     RAFTZ("/raftz", new Table().text("account", "acc").text("group", "group")),

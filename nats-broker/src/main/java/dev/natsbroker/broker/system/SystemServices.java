@@ -55,7 +55,7 @@ public final class SystemServices {
             "HEALTHZ",
             "FINDINGSZ",
             "REFUSALZ",
-"EXPVARZ",
+            "EXPVARZ",
             "PROFILEZ",
             "IPQUEUESZ",
             "RAFTZ");

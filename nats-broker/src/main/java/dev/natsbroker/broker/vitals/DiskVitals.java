@@ -11,7 +11,7 @@ public final class DiskVitals {
     private final SyncTimes syncs;
     private final RecentDurations commits = new RecentDurations();
     private final UndeletedFiles undeleted = new UndeletedFiles();
-private final AtomicLong failures = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String writeError;
 
     /** @param nanoTime the time in which the disk works */
@@ -25,9 +25,11 @@ private final AtomicLong failures = new AtomicLong();
         return new TimedDisk(disk, syncs, failures::incrementAndGet);
     }
 
-    public UndeletedFiles undeleted() { return undeleted; }
+    public UndeletedFiles undeleted() {
+        return undeleted;
+    }
 
-public SyncTimes syncs() {
+    public SyncTimes syncs() {
         return syncs;
     }
 

@@ -1,8 +1,9 @@
 package dev.natsbroker.broker.vitals;
 
-import dev.natsbroker.broker.runtime.Timers;import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,11 @@ public final class UndeletedFiles {
         }
 
         Deletion moved(Path from, Path to) {
-            return new Deletion(disk, paths.stream().map(path -> path.startsWith(from) ? to.resolve(from.relativize(path)) : path).toList());
+            return new Deletion(
+                    disk,
+                    paths.stream()
+                            .map(path -> path.startsWith(from) ? to.resolve(from.relativize(path)) : path)
+                            .toList());
         }
     }
 
@@ -90,7 +95,7 @@ public final class UndeletedFiles {
     private void report(@Nullable String found, ServerLog log) {
         if (found != null && error == null) {
             log.warn("JetStream: cannot delete " + found + ", which may hold deleted or erased messages."
-                + " The server keeps trying; check its owner, permissions and attributes");
+                    + " The server keeps trying; check its owner, permissions and attributes");
         }
         error = found;
     }
@@ -132,7 +137,8 @@ public final class UndeletedFiles {
         lock.lock();
         try {
             disk.move(from, to);
-            List<Deletion> moved = pending.stream().filter(each -> each.isBelow(from)).toList();
+            List<Deletion> moved =
+                    pending.stream().filter(each -> each.isBelow(from)).toList();
             moved.forEach(each -> pending.add(each.moved(from, to)));
             pending.removeAll(moved);
         } finally {

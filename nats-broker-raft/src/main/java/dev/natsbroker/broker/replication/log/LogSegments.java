@@ -200,18 +200,25 @@ final class LogSegments implements AutoCloseable {
         for (LogSegment segment : List.copyOf(byFirst.headMap(index, true).values())) {
             byFirst.remove(segment.first());
             if (recycles && spares.size() < SPARES_MAX) {
-                recycle(segment); } else { disk.discard(segment.path());
+                recycle(segment);
+            } else {
+                disk.discard(segment.path());
             }
         }
         entryData.release(index);
     }
 
     private void recycle(LogSegment segment) throws IOException {
-Path spare = spareOf(segment);
-try { disk.move(segment.path(), spare); spares.add(spare); } catch (IOException e) { disk.discard(segment.path(), spare); }
-}
+        Path spare = spareOf(segment);
+        try {
+            disk.move(segment.path(), spare);
+            spares.add(spare);
+        } catch (IOException e) {
+            disk.discard(segment.path(), spare);
+        }
+    }
 
-void deleteSpares() throws IOException {
+    void deleteSpares() throws IOException {
         for (Path spare = spares.poll(); spare != null; spare = spares.poll()) {
             disk.discard(spare);
         }

@@ -221,8 +221,9 @@ public final class LogStore implements AutoCloseable {
             if (index > logIndex().base().index() && segments.splitAfter(index)) {
                 compact(index, false);
             }
-            isErased.set(
-                    logIndex().base().index() >= index && directory.entryData().erase(index) && !directory.disk().hasUndeleted(directory.path()));
+            isErased.set(logIndex().base().index() >= index
+                    && directory.entryData().erase(index)
+                    && !directory.disk().hasUndeleted(directory.path()));
         });
         return isErased.get();
     }

@@ -134,7 +134,8 @@ final class RatisReplica implements ReplicatedLog {
             if (node.store().erase(index)) {
                 done.complete(null);
             } else {
-                done.completeExceptionally(new IOException(group.line("has no space to rewrite its log, or cannot delete a file of it")));
+                done.completeExceptionally(
+                        new IOException(group.line("has no space to rewrite its log, or cannot delete a file of it")));
             }
         } catch (IOException | RuntimeException e) {
             node.tasks.fail(e);

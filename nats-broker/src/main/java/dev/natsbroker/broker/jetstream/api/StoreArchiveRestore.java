@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.config.EncryptionOptions;
-import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveException;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveReader;
@@ -167,7 +166,7 @@ final class StoreArchiveRestore {
     /** Deletes the unpacked files.  */
     void close() {
         inBackground(() -> {
-            folder.disk().discard( folder.path());
+            folder.disk().discard(folder.path());
             return true;
         });
     }

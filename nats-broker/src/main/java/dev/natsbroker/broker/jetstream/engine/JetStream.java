@@ -1,11 +1,9 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import java.nio.file.Path;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
@@ -29,6 +27,7 @@ import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.vitals.DiskProbe;
 import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -132,14 +131,15 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     private static JetStream open(JetStreamSetup setup, DiskVitals vitals) throws IOException {
-        StoreRoot root = StoreRoot.open(setup.disk(), setup.options().dataDirectory());
+        StoreRoot root = StoreRoot.open(
+                vitals.undeleted().over(setup.disk()), setup.options().dataDirectory());
         StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess(setup.laneFactory().memory().budget());
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);
         StartReport.print(setup.log(), setup.options(), sizes, root.path(), opened.cipher());
         sizes.warnIfBeyond(heap, setup.log());
         Disk disk = vitals.undeleted().over(vitals.watch(opened.disk()));
-JetStream jetStream = new JetStream(setup.withDisk(disk), setup.disk(), root, sizes, heap, vitals);
+        JetStream jetStream = new JetStream(setup.withDisk(disk), setup.disk(), root, sizes, heap, vitals);
         try {
             jetStream.recover();
         } catch (IOException | RuntimeException e) {
@@ -159,8 +159,10 @@ JetStream jetStream = new JetStream(setup.withDisk(disk), setup.disk(), root, si
     }
 
     private void recover() throws IOException {
-        reserve.giveUp(); // a recovery may need the space
-        for (Path temporary : setup.disk().list(root.scratch())) { setup.disk().discard(temporary); }
+        giveUpReserve();
+        for (Path temporary : setup.disk().list(root.scratch())) {
+            setup.disk().discard(temporary);
+        }
         JetStreamRecovery recovery = new JetStreamRecovery(setup, root, logs.recovery(), stores);
         try {
             recovery.run();
@@ -177,8 +179,22 @@ JetStream jetStream = new JetStream(setup.withDisk(disk), setup.disk(), root, si
         }
         reserve.restore(); // before a lane opens it
         lanes.forEach(maintenance::start); // which would take the missing reserve for a full disk
-setup.control().execute(() -> diskVitals.undeleted().watch(setup.control().timers(), setup.storage().background(), setup.log()));
-}
+        setup.control()
+                .execute(() -> diskVitals
+                        .undeleted()
+                        .watch(setup.control().timers(), setup.storage().background(), setup.log()));
+    }
+
+    /** A recovery may need the space. If it does, it fails by itself. */
+    private void giveUpReserve() {
+        try {
+            reserve.giveUp();
+        } catch (IOException e) {
+            setup.log()
+                    .warn("JetStream: cannot delete " + root.reserve() + " (" + e
+                            + "), so a full disk cannot use its space; check its permissions");
+        }
+    }
 
     private void keepIfComplete(JetStreamRecovery.Recovered stream) {
         if (stream.definition().assignment().equals(StreamDefinition.RESTORING)) {

@@ -136,7 +136,7 @@ public final class FormerCopies {
             disk.move(unfinished, folder);
             disk.syncDirectory(Objects.requireNonNull(folder.getParent()));
         } finally {
-            disk.discard( unfinished);
+            disk.discard(unfinished);
         }
     }
 
@@ -169,7 +169,7 @@ public final class FormerCopies {
         needless = numbers.stream().filter(isNeeded.negate()).collect(Collectors.toSet());
         for (long number : numbers) {
             if (needless.contains(number) && before.contains(number)) {
-                disk.discard( preserved.resolve(Long.toString(number)));
+                disk.discard(preserved.resolve(Long.toString(number)));
                 disk.syncDirectory(preserved);
             }
         }

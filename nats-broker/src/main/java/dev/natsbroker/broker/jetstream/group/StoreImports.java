@@ -105,7 +105,7 @@ record StoreImports(ImportedFolders folders) {
     }
 
     private void remove(Path folder) throws IOException {
-        folders.disk().discard( folder);
+        folders.disk().discard(folder);
         folders.disk().syncDirectory(folders.waiting());
     }
 }

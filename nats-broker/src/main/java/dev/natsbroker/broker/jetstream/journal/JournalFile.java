@@ -268,12 +268,18 @@ final class JournalFile {
     }
 
     /** On the sync thread: renames the file to a spare, keeping at most {@code most} bytes. Returns false if it cannot be renamed. */
-boolean retire(long most) throws IOException {
+    boolean retire(long most) throws IOException {
         endWithASector(most);
         allocated = file.size();
         Path spare = path.resolveSibling(id.name(BlockFormat.SPARE));
-        try { disk.delete(path.resolveSibling(id.name(BlockFormat.BEGUN))); disk.move(path, spare); } catch (IOException e) { return false; }
-path = spare; return true;
+        try {
+            disk.delete(path.resolveSibling(id.name(BlockFormat.BEGUN)));
+            disk.move(path, spare);
+        } catch (IOException e) {
+            return false;
+        }
+        path = spare;
+        return true;
     }
 
     /** Called once the file is a spare: planned writes may have run out of space, or been truncated. */
@@ -291,6 +297,7 @@ path = spare; return true;
 
     /** On the sync thread. */
     void delete() throws IOException {
-        close(); disk.discard(path.resolveSibling(id.name(BlockFormat.BEGUN)), path);
+        close();
+        disk.discard(path.resolveSibling(id.name(BlockFormat.BEGUN)), path);
     }
 }

@@ -201,7 +201,10 @@ final class JournalFiles {
     List<JournalFile> retire(List<JournalFile> released, int wanted, long most) throws IOException {
         List<JournalFile> kept = new ArrayList<>();
         for (JournalFile file : released) {
-            if (kept.size() < wanted && file.capacity() == options.fileBytes() && !isErased(file) && file.retire(most)) {
+            if (kept.size() < wanted
+                    && file.capacity() == options.fileBytes()
+                    && !isErased(file)
+                    && file.retire(most)) {
                 kept.add(file);
             } else {
                 file.delete();

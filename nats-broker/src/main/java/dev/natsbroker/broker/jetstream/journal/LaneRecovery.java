@@ -32,11 +32,11 @@ final class LaneRecovery {
     private final Disk disk;
     private final Path directory;
     private final List<Path> files = new ArrayList<>();
-    
-/** Those without a torn block, in which a later recovery would find nothing beyond its checkpoint. */
-private final List<Path> wholeFiles = new ArrayList<>();
 
-private final RecoveredBlobs blobs;
+    /** Those without a torn block, in which a later recovery would find nothing beyond its checkpoint. */
+    private final List<Path> wholeFiles = new ArrayList<>();
+
+    private final RecoveredBlobs blobs;
     private final List<Path> foreignFiles = new ArrayList<>();
     private final List<Damage> damages = new ArrayList<>();
     /** The reported damages whose descriptions may be extended after salvage. */
@@ -168,8 +168,10 @@ private final RecoveredBlobs blobs;
                     }
                 }
                 boolean isBroken = reader.isBroken(found);
-places.add(id, path, reader.incomplete(), isBroken);
-if (!isBroken && reader.incomplete().isEmpty()) { wholeFiles.add(path); }
+                places.add(id, path, reader.incomplete(), isBroken);
+                if (!isBroken && reader.incomplete().isEmpty()) {
+                    wholeFiles.add(path);
+                }
                 if (reader.mended() > 0) {
                     mended.add(path + " had " + reader.mended()
                             + " blocks with one flipped bit each, which was corrected");
@@ -352,13 +354,13 @@ if (!isBroken && reader.incomplete().isEmpty()) { wholeFiles.add(path); }
     }
 
     private void discardWholeFiles() throws IOException {
-for (Path file : wholeFiles) {
-FileId id = Objects.requireNonNull(FileId.parse(file));
-disk.discard(file.resolveSibling(id.name(BlockFormat.BEGUN)), file);
-}
-}
+        for (Path file : wholeFiles) {
+            FileId id = Objects.requireNonNull(FileId.parse(file));
+            disk.discard(file.resolveSibling(id.name(BlockFormat.BEGUN)), file);
+        }
+    }
 
-void deleteSpares() throws IOException {
+    void deleteSpares() throws IOException {
         for (Path path : disk.list(directory)) {
             if (FileId.parse(path) != null && path.toString().endsWith(BlockFormat.SPARE)) {
                 disk.discard(path);
@@ -374,7 +376,9 @@ void deleteSpares() throws IOException {
     void finish(long position) throws IOException {
         CheckpointMarker.write(disk, directory, position);
         // Markers first: after a kill they would indicate that the files are missing.
-if (damages.isEmpty()) { discardWholeFiles(); }
+        if (damages.isEmpty()) {
+            discardWholeFiles();
+        }
         for (Path path : disk.list(directory)) {
             if (path.toString().endsWith(BlockFormat.BEGUN)) {
                 disk.delete(path);
@@ -384,7 +388,8 @@ if (damages.isEmpty()) { discardWholeFiles(); }
             FileId id = Objects.requireNonNull(FileId.parse(file));
             if (!damages.isEmpty()) {
                 disk.move(file, file.resolveSibling(id.name(BlockFormat.DAMAGED)));
-            } else if (!wholeFiles.contains(file)) { disk.delete(file);
+            } else if (!wholeFiles.contains(file)) {
+                disk.delete(file);
             }
         }
         blobs.finish(!damages.isEmpty());

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -26,8 +25,8 @@ record CopyLeftovers(ReplicaFiles files) {
             disk.syncDirectory(files.root());
         }
         if (disk.exists(files.data())) { // otherwise they may be all that is left of this replica
-            disk.discard( incoming);
-            disk.discard( files.root().resolve("outdated"));
+            disk.discard(incoming);
+            disk.discard(files.root().resolve("outdated"));
         }
     }
 

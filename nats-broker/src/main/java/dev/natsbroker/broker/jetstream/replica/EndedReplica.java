@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +28,7 @@ public record EndedReplica(ReplicaContext context, Path directory) {
 
     /** Deletes it. */
     public void remove() throws IOException {
-        context.disk().discard( directory);
+        context.disk().discard(directory);
     }
 
     /** Sets the replica aside, because it may hold data that the cluster has abandoned. A later replica at the same path is empty, and is deleted. */

@@ -44,7 +44,9 @@ public record ImportedFolders(Disk disk, Path data) {
 
     /** Moves a data directory back to the waiting directory if it was imported, and removes it otherwise. */
     void putBackOrRemove(Path folder) throws IOException {
-        if (!Folders.isTrash(folder) && disk.exists(folder.resolve(MARKER)) && !disk.exists(waiting().resolve(folder.getFileName()))) {
+        if (!Folders.isTrash(folder)
+                && disk.exists(folder.resolve(MARKER))
+                && !disk.exists(waiting().resolve(folder.getFileName()))) {
             Folders.make(disk, waiting());
             move(folder, waiting());
         } else {

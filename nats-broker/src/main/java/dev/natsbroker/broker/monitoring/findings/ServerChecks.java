@@ -54,7 +54,7 @@ record ServerChecks(Inspection inspection) {
                 .because(symptom.cause())
                 .remedy(symptom.remedy())
                 .last(symptom.last());
-        if (finding.kind() == FindingKind.DISK_FAILING) {
+        if (finding.kind() == FindingKind.DISK_FAILING && symptom.isProblem()) {
             inspection.addImpairment(finding);
         } else {
             inspection.add(finding);

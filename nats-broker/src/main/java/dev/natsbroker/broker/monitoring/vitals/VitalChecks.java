@@ -24,6 +24,10 @@ public record VitalChecks(BrokerView view) {
         VitalSigns signs = new VitalSigns(view);
         List<Symptom> found = new ArrayList<>();
         Optional.ofNullable(signs.disk()).flatMap(this::disk).ifPresent(found::add);
+        Optional.ofNullable(signs.disk())
+                .map(disk -> disk.undeleted().error())
+                .map(this::undeleted)
+                .ifPresent(found::add);
         signs.lostLinks().stream()
                 .filter(LinkLosses.Lost::isFlapping)
                 .map(this::flapping)
@@ -56,6 +60,18 @@ public record VitalChecks(BrokerView view) {
                 "The disk of " + view.serverName() + ' ' + what,
                 cause,
                 "Check that the volume is attached and writable, and read the kernel's log. The server keeps trying.");
+    }
+
+    private Symptom undeleted(String error) {
+        return new Symptom(
+                Kind.DISK_FAILING,
+                false,
+                view.serverName(),
+                "undeleted",
+                "Server " + view.serverName() + " cannot delete files",
+                "They take space, and may hold deleted or erased messages. The first is " + error + '.',
+                "Check their owner, permissions and attributes, and whether another program has them open. The server keeps trying.",
+                null);
     }
 
     private Symptom slowDisk(SyncTimes syncs) {

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import java.util.function.Supplier;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The one consumer for all of a session's QoS 1 and 2 subscriptions: keeps its filters current, and passes its messages to the outbox. */
@@ -159,7 +159,9 @@ final class SessionConsumer {
         Set<String> subjects = matcher.subjects();
         if (subjects.isEmpty()) {
             stopReading();
-            return stores.messages.deleteConsumer(consumer.name(), lease::proveHeld).thenRun(() -> state.consumer = null);
+            return stores.messages
+                    .deleteConsumer(consumer.name(), lease::proveHeld)
+                    .thenRun(() -> state.consumer = null);
         }
         return configurer
                 .apply(consumer.name(), state.id, subjects, consumer.start(), lease::proveHeld)

@@ -78,7 +78,11 @@ final class SessionConversion {
         return consumer == null
                 ? Stages.done()
                 : stores.messages.putSessionConsumer(
-                        consumer.name(), state.id, new SubscriptionMatcher(state).subjects(), consumer.start(), lease::proveHeld);
+                        consumer.name(),
+                        state.id,
+                        new SubscriptionMatcher(state).subjects(),
+                        consumer.start(),
+                        lease::proveHeld);
     }
 
     private CompletableFuture<Void> passOn(LegacyStore.Unreleased unreleased) {

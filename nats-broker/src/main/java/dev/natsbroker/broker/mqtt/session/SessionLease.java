@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import java.util.concurrent.CancellationException;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -98,11 +98,11 @@ final class SessionLease {
     }
 
     /** Fails if the session has another owner by now. */
-CompletableFuture<Void> proveHeld() {
-return released.isDone() ? CompletableFuture.failedFuture(new CancellationException()) : save();
-}
+    CompletableFuture<Void> proveHeld() {
+        return released.isDone() ? CompletableFuture.failedFuture(new CancellationException()) : save();
+    }
 
-/** Stores a change that matters only to a later connection. */
+    /** Stores a change that matters only to a later connection. */
     CompletableFuture<Void> saveIfKept() {
         return state.outlivesConnection() && !released.isDone() ? save() : Stages.done();
     }

@@ -42,11 +42,11 @@ final class SessionSweeper {
     private long timerMillis = Long.MAX_VALUE;
     private Duration expiryMax = Duration.ZERO;
     private long revision;
-    
-/** Whether the stream has answered since the last pings. If not, it may be this server that is cut off from the others. */
-private boolean hasScanned;
 
-private boolean isSweeping;
+    /** Whether the stream has answered since the last pings. If not, it may be this server that is cut off from the others. */
+    private boolean hasScanned;
+
+    private boolean isSweeping;
     private boolean isRequested;
 
     /** @param settler does what is due in a revision of a record, and releases its lease */
@@ -71,9 +71,10 @@ private boolean isSweeping;
                 .collect(Collectors.toSet());
         missedPings.keySet().retainAll(owners);
         int miss = hasScanned ? 1 : 0;
-hasScanned = false;
-owners.forEach(owner -> peers.ping(stores, owner)
-                .thenAccept(answered -> missedPings.put(owner, answered ? 0 : missedPings.getOrDefault(owner, 0) + miss)));
+        hasScanned = false;
+        owners.forEach(owner -> peers.ping(stores, owner)
+                .thenAccept(
+                        answered -> missedPings.put(owner, answered ? 0 : missedPings.getOrDefault(owner, 0) + miss)));
         sweep();
     }
 
@@ -103,7 +104,7 @@ owners.forEach(owner -> peers.ping(stores, owner)
                         failure -> sessions.report(loop, "apply the limits of queues", failure)))
                 .thenCompose(applied -> stores.records.scan(revision, this::note))
                 .thenRun(() -> hasScanned = true)
-.thenCompose(scanned -> settleDue())
+                .thenCompose(scanned -> settleDue())
                 .thenCompose(settled -> sessions.quota()
                         .recountIfDue(stores.records, loop.clients().clock().nanoTime()));
         Stages.onFailure(swept, failure -> {

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.mqtt.store;
 
-import java.util.function.Supplier;
 import dev.natsbroker.broker.json.GoJson;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -21,7 +21,8 @@ abstract class Exchange<T> {
     boolean failsEarly;
 
     /** Must succeed before it is sent again after {@code js_api_timeout}, when its sender may have lost the right to. */
-    @Nullable Supplier<CompletableFuture<?>> fence;
+    @Nullable
+    Supplier<CompletableFuture<?>> fence;
 
     int token;
     int ticksOpen;

@@ -45,7 +45,8 @@ final class Exchanges {
 
     /** How long JetStream may take before a device is disconnected. */
     long deadlineNanos() {
-        return Math.min(loop.options().mqtt().jsApiTimeout().toNanos(), Long.MAX_VALUE / TIMEOUTS_TO_GIVE_UP) * TIMEOUTS_TO_GIVE_UP;
+        return Math.min(loop.options().mqtt().jsApiTimeout().toNanos(), Long.MAX_VALUE / TIMEOUTS_TO_GIVE_UP)
+                * TIMEOUTS_TO_GIVE_UP;
     }
 
     private int timeoutTicks() {
@@ -118,7 +119,8 @@ final class Exchanges {
 
     private void failed(Exchange<?> exchange, RuntimeException failure) {
         if (exchange.isIdempotent
-                && exchange.ticksLeft > 1 && !(exchange.failsEarly && exchange.ticksOpen >= timeoutTicks())
+                && exchange.ticksLeft > 1
+                && !(exchange.failsEarly && exchange.ticksOpen >= timeoutTicks())
                 && StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
             exchange.ticksToResend = 1;
         } else if (exchange.ticksLeft > 0 && mayBeOfAnotherDomain(exchange, failure)) {
@@ -141,13 +143,15 @@ final class Exchanges {
     private void tick() {
         for (Exchange<?> exchange : List.copyOf(open.values())) {
             exchange.ticksOpen++;
-if (--exchange.ticksLeft <= 0) {
+            if (--exchange.ticksLeft <= 0) {
                 failed(
                         exchange,
                         new StoreException(
                                 StoreException.Kind.UNAVAILABLE,
-                                exchange.subject + ": no response within " + TICK.multipliedBy(exchange.ticksOpen).toSeconds() + " s"));
-            } else if (exchange.isIdempotent && --exchange.ticksToResend <= 0) { resend(exchange);
+                                exchange.subject + ": no response within "
+                                        + TICK.multipliedBy(exchange.ticksOpen).toSeconds() + " s"));
+            } else if (exchange.isIdempotent && --exchange.ticksToResend <= 0) {
+                resend(exchange);
             }
         }
         isTicking = !open.isEmpty();

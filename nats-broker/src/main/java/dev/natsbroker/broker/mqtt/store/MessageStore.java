@@ -133,19 +133,31 @@ public final class MessageStore {
 
     /** Creates or updates the consumer of a session, and returns its info. A late repetition waits for {@code fence} to succeed. */
     public CompletableFuture<ConsumerStatus> putSessionConsumer(
-            String name, String clientId, Collection<String> subjects, long start, Supplier<CompletableFuture<?>> fence) {
+            String name,
+            String clientId,
+            Collection<String> subjects,
+            long start,
+            Supplier<CompletableFuture<?>> fence) {
         return put(name, sessionConsumer(name, clientId, subjects, start), CREATE_OR_UPDATE, fence);
     }
 
     /** Like {@link #putSessionConsumer}, but fails if the consumer does not exist. */
     public CompletableFuture<ConsumerStatus> updateSessionConsumer(
-            String name, String clientId, Collection<String> subjects, long start, Supplier<CompletableFuture<?>> fence) {
+            String name,
+            String clientId,
+            Collection<String> subjects,
+            long start,
+            Supplier<CompletableFuture<?>> fence) {
         return put(name, sessionConsumer(name, clientId, subjects, start), UPDATE, fence);
     }
 
     /** Like {@link #updateSessionConsumer}, for one that has probably not changed: asking for its info costs JetStream much less. */
     public CompletableFuture<ConsumerStatus> resumeSessionConsumer(
-            String name, String clientId, Collection<String> subjects, long start, Supplier<CompletableFuture<?>> fence) {
+            String name,
+            String clientId,
+            Collection<String> subjects,
+            long start,
+            Supplier<CompletableFuture<?>> fence) {
         ObjectNode wanted = sessionConsumer(name, clientId, subjects, start);
         return call("INFO", name, null)
                 .thenCompose(info -> ShownConsumer.isCurrent(info, wanted)
@@ -168,7 +180,8 @@ public final class MessageStore {
         return put(
                 name,
                 consumer(name, subjects).put("deliver_policy", "new").put("deliver_group", name),
-                CREATE_OR_UPDATE, Stages::done);
+                CREATE_OR_UPDATE,
+                Stages::done);
     }
 
     /** Asks the consumer of a shared subscription for messages; returns whether anyone has accepted the request. */
@@ -222,9 +235,12 @@ public final class MessageStore {
     }
 
     /** The storage of a consumer cannot change, so one from before a reload keeps its own. */
-    private CompletableFuture<ConsumerStatus> put(String name, ObjectNode config, String action, Supplier<CompletableFuture<?>> fence) {
-        Supplier<CompletableFuture<JsonNode>> create = () ->
-                store.callFenced(endpoint("CREATE", name), Map.of("stream_name", MqttStreams.MESSAGES, "config", config, "action", action), fence);
+    private CompletableFuture<ConsumerStatus> put(
+            String name, ObjectNode config, String action, Supplier<CompletableFuture<?>> fence) {
+        Supplier<CompletableFuture<JsonNode>> create = () -> store.callFenced(
+                endpoint("CREATE", name),
+                Map.of("stream_name", MqttStreams.MESSAGES, "config", config, "action", action),
+                fence);
         return create.get()
                 .exceptionallyCompose(StoreException.on(
                         StoreException.Kind.REJECTED,
@@ -254,21 +270,21 @@ public final class MessageStore {
 
     /** Deletes a consumer, if it exists. */
     public CompletableFuture<Void> deleteConsumer(String name) {
-return deleteConsumer(name, Stages::done);
-}
+        return deleteConsumer(name, Stages::done);
+    }
 
-/** The same for one that a later owner of its session would use. A late repetition waits for {@code fence} to succeed. */
-public CompletableFuture<Void> deleteConsumer(String name, Supplier<CompletableFuture<?>> fence) {
-return store.callFenced(endpoint("DELETE", name), null, fence)
+    /** The same for one that a later owner of its session would use. A late repetition waits for {@code fence} to succeed. */
+    public CompletableFuture<Void> deleteConsumer(String name, Supplier<CompletableFuture<?>> fence) {
+        return store.callFenced(endpoint("DELETE", name), null, fence)
                 .thenAccept(deleted -> {})
                 .exceptionallyCompose(StoreException.on(StoreException.Kind.NOT_FOUND, Stages::done));
     }
 
     private CompletableFuture<JsonNode> call(String action, String consumer, @Nullable Object body) {
         return store.call(endpoint(action, consumer), body);
-}
+    }
 
-private static String endpoint(String action, String consumer) {
-return "CONSUMER." + action + '.' + MqttStreams.MESSAGES + '.' + consumer;
+    private static String endpoint(String action, String consumer) {
+        return "CONSUMER." + action + '.' + MqttStreams.MESSAGES + '.' + consumer;
     }
 }

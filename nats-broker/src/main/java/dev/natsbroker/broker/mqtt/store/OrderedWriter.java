@@ -20,9 +20,9 @@ final class OrderedWriter {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     /** A write may take so many times as long as the last one before it counts as lost. */
-private static final int TIMEOUT_FACTOR = 3;
+    private static final int TIMEOUT_FACTOR = 3;
 
-private enum State {
+    private enum State {
         /** Each message is sent at once. */
         SENDING,
         /** One seems to be lost. New ones wait, so that they do not overtake it, and late acknowledgements still count. */
@@ -35,8 +35,8 @@ private enum State {
     private State state = State.SENDING;
     private long writes;
 
-/** How long the last write has waited for its response or its timeout. */
-private long lastWaitNanos;
+    /** How long the last write has waited for its response or its timeout. */
+    private long lastWaitNanos;
 
     /** The number of the newest write that was stored since the last repetition. */
     private long newestStored;
@@ -64,8 +64,9 @@ private long lastWaitNanos;
 
     @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result of the write
     private void send(Write write) {
-        Exchange<StoreClient.Stored> attempt = store.beginStore(write.subject, write.headers, write.payload, false, timeoutNanos());
-write.sentNanos = now();
+        Exchange<StoreClient.Stored> attempt =
+                store.beginStore(write.subject, write.headers, write.payload, false, timeoutNanos());
+        write.sentNanos = now();
         write.attempt = attempt;
         attempt.result.whenComplete((stored, failure) -> {
             if (write.attempt == attempt) {
@@ -75,11 +76,13 @@ write.sentNanos = now();
     }
 
     private long timeoutNanos() {
-        return Math.max(loop.options().mqtt().jsApiTimeout().toNanos(), Math.min(TIMEOUT_FACTOR * lastWaitNanos, store.deadlineNanos() / 2));
+        return Math.max(
+                loop.options().mqtt().jsApiTimeout().toNanos(),
+                Math.min(TIMEOUT_FACTOR * lastWaitNanos, store.deadlineNanos() / 2));
     }
 
     private void answered(Write write, @Nullable Throwable failure) {
-    lastWaitNanos = now() - write.sentNanos;
+        lastWaitNanos = now() - write.sentNanos;
         write.isAnswered = true;
         write.failure = failure;
         if (failure == null) {
@@ -124,9 +127,7 @@ write.sentNanos = now();
     }
 
     private boolean hasStalledTooLong() {
-        return stalledNanos.isPresent()
-                && now() - stalledNanos.getAsLong()
-                        >= store.deadlineNanos();
+        return stalledNanos.isPresent() && now() - stalledNanos.getAsLong() >= store.deadlineNanos();
     }
 
     private void giveUp() {
@@ -136,7 +137,9 @@ write.sentNanos = now();
         for (Write write : failed) {
             write.forgetAttempt();
             write.result.completeExceptionally(new StoreException(
-                    StoreException.Kind.UNAVAILABLE, write.subject + ": not stored within " + Duration.ofNanos(store.deadlineNanos()).toSeconds() + " s"));
+                    StoreException.Kind.UNAVAILABLE,
+                    write.subject + ": not stored within "
+                            + Duration.ofNanos(store.deadlineNanos()).toSeconds() + " s"));
         }
     }
 
@@ -155,7 +158,7 @@ write.sentNanos = now();
         private @Nullable Exchange<?> attempt;
         private @Nullable Throwable failure;
         private long sentNanos;
-private boolean isAnswered;
+        private boolean isAnswered;
 
         Write(long number, String subject, String headers, byte[] payload) {
             this.number = number;

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.mqtt.store;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class RecordStore {
     /** For the headers of a write and of a Direct Get. */
     private static final int HEADER_BYTES = 320;
 
-private static final Duration REREAD_PAUSE = Duration.ofMillis(250);
+    private static final Duration REREAD_PAUSE = Duration.ofMillis(250);
 
     /**
      * One version of a record.
@@ -96,7 +96,8 @@ private static final Duration REREAD_PAUSE = Duration.ofMillis(250);
                 + (json.isEmpty() ? TOMBSTONE_TTL : "");
         return store.store(prefix + key, headers, payload, true)
                 .thenApply(StoreClient.Stored::sequence)
-                .exceptionallyCompose(StoreException.on(StoreException.Kind.CONFLICT, () -> confirm(key, revision, json)));
+                .exceptionallyCompose(
+                        StoreException.on(StoreException.Kind.CONFLICT, () -> confirm(key, revision, json)));
     }
 
     /** Like {@link #write} for a key without a record, whose tombstone may have expired since it was read. */

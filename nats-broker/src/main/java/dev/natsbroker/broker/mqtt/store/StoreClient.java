@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.mqtt.store;
 
-import java.util.function.Supplier;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.json.GoJson;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -66,7 +66,8 @@ public final class StoreClient {
     }
 
     /** Like {@link #call(String, Object)}, for a change that must not be repeated late unless {@code fence} succeeds. */
-    CompletableFuture<JsonNode> callFenced(String endpoint, @Nullable Object body, Supplier<CompletableFuture<?>> fence) {
+    CompletableFuture<JsonNode> callFenced(
+            String endpoint, @Nullable Object body, Supplier<CompletableFuture<?>> fence) {
         Exchange<JsonNode> exchange = apiExchange(endpoint, body);
         exchange.fence = fence;
         return request(exchange);
@@ -80,26 +81,25 @@ public final class StoreClient {
     }
 
     /** How long JetStream may take before a device is disconnected. */
-    long deadlineNanos() { return exchanges.deadlineNanos();
+    long deadlineNanos() {
+        return exchanges.deadlineNanos();
     }
 
     private Exchange<JsonNode> apiExchange(String endpoint, @Nullable Object body) {
         return new Exchange<>(
-                        domain.apiPrefix() + endpoint,
-                        "",
-                        body == null ? InternalClient.EMPTY : GoJson.compact(body),
-                        true) {
-                    @Override
-                    JsonNode read(MessageSnapshot response) {
-                        JsonNode json = json(response);
-                        // Without a leader, a replica responds with the state that it has, which may be old.
-                        if (endpoint.startsWith("STREAM.INFO.")
-                                && json.at("/cluster/replicas").size() > 0
-                                && json.at("/cluster/leader").asString("").isEmpty()) {
-                            throw new StoreException(
-                                    StoreException.Kind.UNAVAILABLE, subject + ": the stream has no leader");
-                        }
-                        return json; } };
+                domain.apiPrefix() + endpoint, "", body == null ? InternalClient.EMPTY : GoJson.compact(body), true) {
+            @Override
+            JsonNode read(MessageSnapshot response) {
+                JsonNode json = json(response);
+                // Without a leader, a replica responds with the state that it has, which may be old.
+                if (endpoint.startsWith("STREAM.INFO.")
+                        && json.at("/cluster/replicas").size() > 0
+                        && json.at("/cluster/leader").asString("").isEmpty()) {
+                    throw new StoreException(StoreException.Kind.UNAVAILABLE, subject + ": the stream has no leader");
+                }
+                return json;
+            }
+        };
     }
 
     /** Like {@link #call(String, Object)}, and picks a record from the response. */
@@ -161,7 +161,8 @@ public final class StoreClient {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it is the result of the exchange
-    Exchange<Stored> beginStore(String subject, String headers, byte[] payload, boolean isIdempotent, long timeoutNanos) {
+    Exchange<Stored> beginStore(
+            String subject, String headers, byte[] payload, boolean isIdempotent, long timeoutNanos) {
         Exchange<Stored> exchange = new Exchange<>(subject, headers, payload, isIdempotent) {
             @Override
             @Nullable
@@ -202,14 +203,14 @@ public final class StoreClient {
     @SuppressWarnings("FutureReturnValueIgnored") // nothing more can be done if it fails
     void repeatUntilAnswered(String subject) {
         Exchange<Boolean> exchange = new Exchange<>(subject, "", InternalClient.EMPTY, true) {
-                    @Override
-                    Boolean read(MessageSnapshot response) {
-                        requireNoStatus(response);
-                        return true;
-                    }
-                };
-exchange.failsEarly = true;
-exchanges.begin(exchange, deadlineNanos());
+            @Override
+            Boolean read(MessageSnapshot response) {
+                requireNoStatus(response);
+                return true;
+            }
+        };
+        exchange.failsEarly = true;
+        exchanges.begin(exchange, deadlineNanos());
     }
 
     /** Sends a request to another server; the result says whether it has responded. */
@@ -221,7 +222,8 @@ exchanges.begin(exchange, deadlineNanos());
                             Boolean read(MessageSnapshot response) {
                                 return response.status() == 0;
                             }
-                        }, timeout.toNanos())
+                        },
+                        timeout.toNanos())
                 .exceptionally(failure -> false);
     }
 
@@ -234,10 +236,7 @@ exchanges.begin(exchange, deadlineNanos());
     private void sendWaiting() {
         while (requests < REQUESTS_MAX && !waiting.isEmpty()) {
             requests++;
-            Stages.onFailure(
-                            exchanges.begin(
-                                    waiting.remove(), deadlineNanos()),
-                            this::failWaiting)
+            Stages.onFailure(exchanges.begin(waiting.remove(), deadlineNanos()), this::failWaiting)
                     .thenRun(() -> {
                         requests--;
                         sendWaiting();

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("full")
 class UndeletableFilesTest {
 
-    private static final Predicate<Path> WITH_MESSAGES = path -> Damage.isSegment(path) || path.toString().matches(".*(journal.*\\.journal|\\.blob)");
+    private static final Predicate<Path> WITH_MESSAGES =
+            path -> Damage.isSegment(path) || path.toString().matches(".*(journal.*\\.journal|\\.blob)");
 
     private SharedGroup group;
     private World world;
@@ -41,7 +43,9 @@ class UndeletableFilesTest {
 
         world.servers.values().forEach(server -> server.disk.failDeletes(path -> false));
         world.runFor(Duration.ofSeconds(25));
-        assertThat(world.servers.keySet()).flatMap(server -> group.cluster.placesOf("message-1;...", server)).noneMatch(place -> WITH_MESSAGES.test(Path.of(place)));
+        assertThat(world.servers.keySet())
+                .flatMap(server -> group.cluster.placesOf("message-1;...", server))
+                .noneMatch(place -> WITH_MESSAGES.test(Path.of(place)));
         assertThat(group.info("t").at("/state/messages").asInt()).isEqualTo(61);
         assertThat(world.faults).isEmpty();
     }
@@ -51,16 +55,21 @@ class UndeletableFilesTest {
     }
 
     private void assertReported() {
-        world.runFor(Duration.ofSeconds(90));
+        world.runFor(Duration.ofSeconds(15));
+        world.runUntil(
+                Duration.ofSeconds(75),
+                () -> world.story.stream().anyMatch(line -> line.contains("may hold deleted or erased")));
         assertThat(world.faults).isEmpty();
-        assertThat(world.story).anyMatch(line -> line.contains("WARN JetStream: cannot delete"));
+        assertThat(world.story).anyMatch(line -> line.contains("may hold deleted or erased"));
         world.story.clear();
     }
 
     private void restart(SimulatedServer server) {
         server.kill();
         SimulatedDisk left = server.disk.image(false);
-        left.failDeletes(WITH_MESSAGES);
+        // The replay needs the names of the segments beyond the checkpoint again.
+        left.failDeletes(
+                WITH_MESSAGES.and(Search.filesWith(";...", left)::contains).or(path -> path.endsWith("reserve")));
         group.cluster.start(server.name, left);
     }
 }

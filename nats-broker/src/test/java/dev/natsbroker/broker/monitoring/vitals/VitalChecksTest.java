@@ -2,9 +2,11 @@ package dev.natsbroker.broker.monitoring.vitals;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,21 @@ class VitalChecksTest {
         server.disk.failWrites(any -> false);
         server.passUntil();
         assertThat(gauge("disk.writable")).isOne();
+    }
+
+    @Test
+    void shouldFindAFileThatCannotBeDeletedAndSpareItsSuccessor() throws IOException {
+        Disk disk = server.view().jetStream().engine().setup().disk();
+        Path file = Path.of("/store/needless");
+        disk.open(file).close();
+        server.disk.failDeletes(file::equals);
+        disk.discard(file);
+        server.passUntil("warning: Server S cannot delete files");
+
+        server.disk.failDeletes(any -> false);
+        disk.open(file).close();
+        server.passUntil();
+        assertThat(server.disk.exists(file)).isTrue();
     }
 
     @Test

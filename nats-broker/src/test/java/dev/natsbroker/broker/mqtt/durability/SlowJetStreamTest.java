@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.mqtt.durability;
 
 import static dev.natsbroker.broker.mqtt.MqttTestClient.V3;
-import static dev.natsbroker.broker.mqtt.TestConnect.clean;
 import static dev.natsbroker.broker.mqtt.TestConnect.kept;
 import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBACK;
 import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBCOMP;
@@ -10,25 +9,25 @@ import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBREL;
 import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
-import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Subscription;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.node.ObjectNode;
-import io.nats.client.Message;
-import java.time.Duration;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JetStream takes several times {@code js_api_timeout}, and devices stay connected. */
 @Tag("full")
@@ -81,7 +80,10 @@ class SlowJetStreamTest {
     void shouldWaitForTheDiskOfASingleServerAndAnswerPings() throws Exception {
         start("");
         Subscription writes = intercept("msgs");
-        device.send(new TestBytes().raw(message("a", "1").qos(1).toPacket(V3, 7)).raw(new byte[] {(byte) 0xc0, 0}).toArray());
+        device.send(new TestBytes()
+                .raw(message("a", "1").qos(1).toPacket(V3, 7))
+                .raw(new byte[] {(byte) 0xc0, 0})
+                .toArray());
         Message write = next(writes);
 
         passTimeouts(4);
@@ -124,8 +126,8 @@ class SlowJetStreamTest {
         }
 
         passTimeouts(2);
-server.with("").reload();
-passTimeouts(2);
+        server.with("").reload();
+        passTimeouts(2);
 
         if (isTakenOver) {
             assertThat(device.awaitClose()).isEmpty();
@@ -152,7 +154,9 @@ passTimeouts(2);
     private void listenTo(String stream, String subject) {
         ObjectNode config = (ObjectNode) server.streamInfo("$MQTT_" + stream).path("config");
         config.putArray("subjects").add("$MQTT." + stream + '.' + subject);
-        assertThat(server.api("STREAM.UPDATE.$MQTT_" + stream, config.toString()).has("error")).isFalse();
+        assertThat(server.api("STREAM.UPDATE.$MQTT_" + stream, config.toString())
+                        .has("error"))
+                .isFalse();
     }
 
     private static Message next(Subscription writes) throws InterruptedException {

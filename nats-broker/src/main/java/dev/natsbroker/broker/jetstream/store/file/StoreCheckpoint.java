@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;

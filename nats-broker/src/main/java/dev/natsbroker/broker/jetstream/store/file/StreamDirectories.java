@@ -1,10 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.disk.Folders;
-import static dev.natsbroker.broker.disk.Folders.remove;
-
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
@@ -156,7 +154,8 @@ public final class StreamDirectories {
             throw new UncheckedIOException("Cannot delete the stream in " + files.directory(), e);
         }
         context.background().execute(() -> {
-            try { discardInSteps(disk, trash);
+            try {
+                discardInSteps(disk, trash);
             } catch (IOException e) {
                 // the next start retries
                 return;
@@ -164,7 +163,13 @@ public final class StreamDirectories {
         });
     }
 
-private static void discardInSteps(Disk disk, Path trash) throws IOException {
-try { for (Path file : disk.list(new StreamFiles(trash).messages())) { disk.deleteInSteps(file); } } finally { disk.discard(trash); }
-}
+    private static void discardInSteps(Disk disk, Path trash) throws IOException {
+        try {
+            for (Path file : disk.list(new StreamFiles(trash).messages())) {
+                disk.deleteInSteps(file);
+            }
+        } finally {
+            disk.discard(trash);
+        }
+    }
 }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.format;
 
-import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ public record StreamFiles(Path directory) {
     private static final Pattern INDEX = Pattern.compile("(\\d{20})(?:\\.(\\d{1,9}))?\\.idx");
     private static final Pattern IDS = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})\\.ids");
     private static final Pattern PRODUCERS = Pattern.compile("(\\d{1,18})\\.producers");
-    
+
     private static final String STATE = ".state";
     private static final String COPY = ".copy";
     private static final String PACK = ".pack";
@@ -250,10 +250,9 @@ public record StreamFiles(Path directory) {
         }
     }
 
-    public Path trash(Disk disk, long asset) { return Folders.unusedTrash(disk, directory, Long.toString(asset));
+    public Path trash(Disk disk, long asset) {
+        return Folders.unusedTrash(disk, directory, Long.toString(asset));
     }
-
-    
 
     /** Syncs the stream's directories. */
     public void sync(Disk disk) throws IOException {

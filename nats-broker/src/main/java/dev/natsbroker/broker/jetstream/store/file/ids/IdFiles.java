@@ -53,7 +53,10 @@ final class IdFiles {
                 .forEach(name -> parts.merge(name.part(), name.checkpoint(), Math::max));
         for (PartName name : found) {
             Path path = context.files().ids(name.part(), name.checkpoint());
-if (name.checkpoint() > number) { context.disk().delete(path); } else if (!Long.valueOf(name.checkpoint()).equals(parts.get(name.part()))) { context.disk().discard(path);
+            if (name.checkpoint() > number) {
+                context.disk().delete(path);
+            } else if (!Long.valueOf(name.checkpoint()).equals(parts.get(name.part()))) {
+                context.disk().discard(path);
             }
         }
         if (found.size() > parts.size()) {

@@ -74,7 +74,11 @@ public final class DiskMap {
             opened.runs().forEach(run -> unused.remove(files.run(run.id())));
         }
         for (Path path : unused) {
-            if (checkpoint == null || files.isManifestFrom(path, checkpoint.number())) { files.disk().delete(path); } else { files.disk().discard(path); }
+            if (checkpoint == null || files.isManifestFrom(path, checkpoint.number())) {
+                files.disk().delete(path);
+            } else {
+                files.disk().discard(path);
+            }
         }
         if (!unused.isEmpty()) {
             files.disk()

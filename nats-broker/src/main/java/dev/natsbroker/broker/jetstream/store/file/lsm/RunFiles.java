@@ -22,12 +22,13 @@ record RunFiles(Disk disk, Path directory, IndexMemory memory, long seed) {
     }
 
     /** Whether it is the manifest of this checkpoint or a later one. */
-boolean isManifestFrom(Path path, long checkpoint) {
-String name = String.valueOf(path.getFileName());
-return name.matches("\\d{1,18}\\.manifest") && Long.parseLong(name.substring(0, name.indexOf('.'))) >= checkpoint;
-}
+    boolean isManifestFrom(Path path, long checkpoint) {
+        String name = String.valueOf(path.getFileName());
+        return name.matches("\\d{1,18}\\.manifest")
+                && Long.parseLong(name.substring(0, name.indexOf('.'))) >= checkpoint;
+    }
 
-int hash(byte[] key, int offset, int length) {
+    int hash(byte[] key, int offset, int length) {
         return Subjects.hash(key, offset, length, seed);
     }
 

@@ -71,7 +71,10 @@ public final class StoredProducers implements ProducerTable.Log {
                 .max(Comparator.comparingLong(StreamFiles::checkpointOfProducers))
                 .orElse(null);
         for (Path path : files) {
-            if (StreamFiles.checkpointOfProducers(path) > number) { context.disk().delete(path); } else if (!path.equals(best)) { context.disk().discard(path);
+            if (StreamFiles.checkpointOfProducers(path) > number) {
+                context.disk().delete(path);
+            } else if (!path.equals(best)) {
+                context.disk().discard(path);
             }
         }
         if (best != null && read(best) && table.hasSecret() && StreamFiles.checkpointOfProducers(best) != number) {

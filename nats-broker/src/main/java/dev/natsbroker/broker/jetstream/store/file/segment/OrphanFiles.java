@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
-import java.util.Objects;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.BlobName;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -88,16 +88,20 @@ final class OrphanFiles {
     }
 
     /** Whether the checkpoint covers its first sequence. A later segment might be taken for the end of the stream if it stayed. */
-private static boolean isSuperseded(Path path, CheckpointFile checkpoint) {
-StreamFiles.SegmentName name = Objects.requireNonNull(StreamFiles.segmentName(path));
-return name.first() <= checkpoint.last();
-}
+    private static boolean isSuperseded(Path path, CheckpointFile checkpoint) {
+        StreamFiles.SegmentName name = Objects.requireNonNull(StreamFiles.segmentName(path));
+        return name.first() <= checkpoint.last();
+    }
 
-private void remove(Path segment, boolean isSuperseded) throws IOException {
-if (isSuperseded) { disk.discard(segment); } else { disk.delete(segment); }
-}
+    private void remove(Path segment, boolean isSuperseded) throws IOException {
+        if (isSuperseded) {
+            disk.discard(segment);
+        } else {
+            disk.delete(segment);
+        }
+    }
 
-private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
+    private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
         if (name.first() > end.segment() || name.first() == end.segment() && name.generation() > end.generation()) {
             disk.delete(path);
         } else if (name.first() == end.segment() && name.generation() == end.generation()) {
@@ -124,7 +128,8 @@ private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) 
             boolean isUnlinked = blob != null ? !links.has(blob) : segment != null && !withBlobs.contains(segment);
             if (isUnlinked && mayHoldLost) {
                 FileFrame.putAside(disk, path);
-            } else if (isUnlinked) { disk.discard(path);
+            } else if (isUnlinked) {
+                disk.discard(path);
             }
         }
     }
@@ -151,7 +156,8 @@ private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) 
         if (header != null && !context.owns(header.asset())) {
             context.damage().report(path + " belongs to stream number " + header.asset() + ": left as it is");
         } else if (!rest.keep(path)) {
-            if (header != null || isBlank) { remove(path, isSuperseded);
+            if (header != null || isBlank) {
+                remove(path, isSuperseded);
             } else {
                 FileFrame.putAside(disk, path);
                 context.damage().mended(path + " is damaged and not needed: kept with the suffix .damaged");
