@@ -67,12 +67,18 @@ public final class PeerClocks {
         machineClocks.keySet().removeIf(server -> !members.contains(server) && !isOnline.test(server));
         agreedClocks.keySet().retainAll(machineClocks.keySet());
         int servers = Math.max(members.size(), machineClocks.size() + 1);
-        clock.correct((date, present) -> damped(wantedCorrection(servers, date, present), present));
+        long began = clock.nanoTime();
+        clock.correct((date, present) -> {
+            long now = clock.nanoTime();
+            // After a pause between the two readings, all other clocks would seem to be ahead.
+            boolean wasPaused = now - began >= STEP_MIN_NANOS;
+            return wasPaused ? present : damped(wantedCorrection(servers, date, now, present), present);
+        });
         offsets = measure(isOnline);
     }
 
-    private long wantedCorrection(int servers, long date, long present) {
-        long[] all = LongStream.concat(LongStream.of(0), offsetsOf(machineClocks, date))
+    private long wantedCorrection(int servers, long date, long now, long present) {
+        long[] all = LongStream.concat(LongStream.of(0), offsetsOf(machineClocks, date, now))
                 .sorted()
                 .toArray();
         long median = all[(all.length - 1) / 2];
@@ -80,15 +86,14 @@ public final class PeerClocks {
                         .filter(offset -> Math.abs(offset - median) <= TOLERANCE_NANOS)
                         .count()
                 > servers / 2;
-        hadMajority |= hasMajority;
+        hadMajority |= hasMajority && servers > 1; // a clock does not confirm itself
         if (hasMajority) {
             return median;
         }
-        return hadMajority ? present : offsetsOf(agreedClocks, date).min().orElse(all[0]);
+        return hadMajority ? present : offsetsOf(agreedClocks, date, now).min().orElse(all[0]);
     }
 
-    private LongStream offsetsOf(Map<String, RemoteClock> clocks, long date) {
-        long now = clock.nanoTime();
+    private static LongStream offsetsOf(Map<String, RemoteClock> clocks, long date, long now) {
         return clocks.values().stream().mapToLong(other -> other.dateAt(now) - date);
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.vitals;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,14 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerClocksTest {
     private static final Instant START = Instant.parse("2026-01-02T00:00:00Z");
     private static final int HOUR = 3600;
 
     private final ManualClock machine = new ManualClock(START);
-    private final AgreedClock agreed = new AgreedClock(machine);
+    private final AgreedClock agreed = new AgreedClock(new PausingClock());
     private final PeerClocks clocks = new PeerClocks("a", agreed, machine::nanoTime);
+    private int readingsUntilPause;
 
     private Instant trueTime() {
         return START.plusNanos(machine.nanoTime());
@@ -89,5 +93,42 @@ class PeerClocksTest {
         hear("c", -HOUR, false);
         assertThat(agreed.now()).isEqualTo(trueTime().minusSeconds(HOUR));
         assertThat(clocks.offsets().hasMajority()).isFalse();
+    }
+
+    @Test
+    void shouldNotTrustItsClockBecauseItKnewOfNoOtherServer() {
+        machine.setBy(Duration.ofHours(1));
+        clocks.review(Set.of("a"), any -> true);
+        assertThat(agreed.now()).isEqualTo(machine.now());
+
+        hear("b", 0, true);
+
+        assertThat(agreed.now()).isEqualTo(trueTime());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void shouldKeepTheTimeIfItIsPausedBetweenTwoReadings(int reading) {
+        hearForAWhile(0, "b", "c");
+
+        readingsUntilPause = reading;
+        clocks.review(Set.of("a", "b", "c"), any -> true);
+
+        assertThat(agreed.correctionNanos()).isZero();
+    }
+
+    private final class PausingClock implements BrokerClock {
+        @Override
+        public long nanoTime() {
+            if (--readingsUntilPause == 0) {
+                machine.advance(Duration.ofHours(1));
+            }
+            return machine.nanoTime();
+        }
+
+        @Override
+        public Instant now() {
+            return machine.now();
+        }
     }
 }

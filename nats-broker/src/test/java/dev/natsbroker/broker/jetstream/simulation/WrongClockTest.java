@@ -110,4 +110,25 @@ class WrongClockTest {
         setClock("S2", 1);
         assertThat(stateAfter(5, "last_seq")).isEqualTo(2);
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "-1, 0", "1, 20"})
+    void shouldExpireTheOnlyReplicaOnTimeAfterAStartWithAWrongClock(int hours, int secondsAlone) {
+        client.insist("STREAM.CREATE.s", "{'name':'s','subjects':['s.*'],'max_age':90000000000}", any -> true);
+        publish();
+        String host = streams.leaders().get("s");
+        List<SimulatedServer> stopped = world.servers.values().stream()
+                .filter(server -> secondsAlone > 0 && !server.name.equals(host))
+                .toList();
+        stopped.forEach(SimulatedServer::kill);
+
+        world.clockErrorAtStart = Duration.ofHours(hours);
+        streams.restart(host);
+        world.runFor(Duration.ofSeconds(secondsAlone));
+        world.clockErrorAtStart = Duration.ZERO;
+        stopped.forEach(server -> streams.cluster.start(server.name, server.disk.image(false)));
+
+        assertThat(stateAfter(30, "messages")).isOne();
+        assertThat(stateAfter(65, "messages")).isZero();
+    }
 }
