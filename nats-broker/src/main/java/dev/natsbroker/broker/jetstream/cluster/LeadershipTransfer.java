@@ -10,12 +10,12 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.PeerVitals;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.vitals.SyncTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -287,7 +287,8 @@ public final class LeadershipTransfer {
 
     /** A leader whose disk is slow or fails holds up its streams, whereas the majority does without such a follower. */
     void leaveToQuickDisks() {
-        PeerVitals own = cluster.livePeers().vitalsOf(cluster.self());
+        LivePeers peers = cluster.livePeers();
+        PeerVitals own = peers.vitalsOf(cluster.self());
         if (!resigning.isDone()
                 || !(own.isDiskSlow() || own.isDiskFailing())
                 || !cluster.clusterClock().hasPassed(SLOW_DISK_PAUSE, leftSlowDiskAt)) {
@@ -296,13 +297,9 @@ public final class LeadershipTransfer {
         leftSlowDiskAt = cluster.clusterClock().nanoTime();
         resign(
                 own.isDiskFailing() ? "its disk fails" : "its disk is slow",
-                successors -> successors.stream().filter(this::hasQuickDisk).toList());
-    }
-
-    /** Disks that have become slow together are not all reported at the same time. */
-    private boolean hasQuickDisk(String server) {
-        PeerVitals vitals = cluster.livePeers().vitalsOf(server);
-        return !cluster.livePeers().isImpaired(server) && vitals.syncMillis() < SyncTimes.SLOW.toMillis() / 2;
+                successors -> peers.bestOf(successors.stream()
+                        .filter(server -> peers.vitalsOf(server).canRelieve(own))
+                        .toList()));
     }
 
     private List<String> metaSuccessors() {

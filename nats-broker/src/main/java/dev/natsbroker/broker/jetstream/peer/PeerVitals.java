@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.peer;
 
+import dev.natsbroker.broker.vitals.SyncTimes;
+
 /**
  * The vital signs that a server sends with its heartbeat.
  *
@@ -17,5 +19,15 @@ public record PeerVitals(
     /** Whether another server should lead in its place. */
     public boolean isImpaired() {
         return isDiskSlow || isDiskFailing || isClockWrong;
+    }
+
+    /** Whether this server would do better than a leader whose disk is slow or fails. */
+    public boolean canRelieve(PeerVitals leader) {
+        return leader.isDiskFailing ? !isDiskFailing : isKnownToBeQuick();
+    }
+
+    /** Disks that have become slow together are not all reported at the same time, and by older servers never. */
+    private boolean isKnownToBeQuick() {
+        return !equals(UNKNOWN) && !isImpaired() && syncMillis < SyncTimes.SLOW.toMillis() / 2;
     }
 }

@@ -50,4 +50,15 @@ class BadDiskLeaderTest {
 
         assertThat(streams.leaderChanges()).isEqualTo(changes);
     }
+
+    @Test
+    void shouldLeaveAFailingDiskEvenForSlowOnes() {
+        world.servers.values().forEach(server -> BadDisks.hangOneSync(server.diskVitals()));
+        world.runFor(Duration.ofSeconds(2));
+        BadDisks.failProbes(world.servers.get("S1").diskVitals());
+
+        world.runFor(Duration.ofSeconds(20));
+
+        assertThat(streams.ledBy("S1")).isZero();
+    }
 }
