@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.vitals.BadDisks;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -141,6 +142,8 @@ class StalledWorkTest extends ConsumerScenarioFixture {
                 server.pass(10);
                 return findings().contains("Stream S gets messages and stores none");
             });
+            BadDisks.failProbes(server.broker().view().jetStream().engine().diskVitals());
+            assertThat(findings()).contains("disk_failing").doesNotContain("work_stalled");
         } finally {
             syncs.get().complete(true);
         }

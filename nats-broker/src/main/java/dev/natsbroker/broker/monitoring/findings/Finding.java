@@ -62,7 +62,7 @@ public record Finding(
         boolean isOfStream =
                 about.account().equals(stalled.account()) && about.stream().equals(stalled.stream());
         return switch (kind) {
-            case STORE_FAILED, DISK_SPACE, JETSTREAM_IMPAIRED -> severity == FindingSeverity.PROBLEM;
+            case STORE_FAILED, DISK_FAILING, DISK_SPACE, JETSTREAM_IMPAIRED -> severity == FindingSeverity.PROBLEM;
             case STREAM_FAILED, STREAM_NO_LEADER -> isOfStream;
             case WORK_STALLED -> isOfStream && about.consumer().isEmpty();
             case CONSUMER_FAILING,

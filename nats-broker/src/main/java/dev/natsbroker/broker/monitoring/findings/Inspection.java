@@ -2,14 +2,17 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.VitalSigns;
 import dev.natsbroker.broker.monitoring.refusals.RecentRefusals;
 import dev.natsbroker.broker.runtime.Moment;
+import dev.natsbroker.broker.vitals.ClockOffsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,7 @@ final class Inspection {
     private final BrokerView view;
     private final String account;
     private final Moment now;
+    private final Duration clockOffset;
     private final Map<String, Finding> found = new LinkedHashMap<>();
     private final Silences silences = new Silences();
     private final PartitionGrouping partitions = new PartitionGrouping();
@@ -32,6 +36,8 @@ final class Inspection {
         this.view = view;
         this.account = account;
         this.now = Moment.now(view.clients().clock());
+        this.clockOffset = Objects.requireNonNullElse(new VitalSigns(view).clocks(), ClockOffsets.NONE)
+                .own();
     }
 
     BrokerView view() {
@@ -40,6 +46,11 @@ final class Inspection {
 
     Moment now() {
         return now;
+    }
+
+    /** Converts a date of JetStream, which keeps the time of its cluster, to the clock of {@link #now}. */
+    Instant local(Instant ofJetStream) {
+        return ofJetStream.plus(clockOffset);
     }
 
     Affected server() {

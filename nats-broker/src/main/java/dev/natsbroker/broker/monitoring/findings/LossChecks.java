@@ -27,7 +27,7 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
     /** The other limits leave a newer message of the subject, or are the publisher's own choice. */
     private static final Set<MissCause> OVERFLOWS = Set.of(MissCause.MAX_MSGS, MissCause.MAX_BYTES, MissCause.MAX_AGE);
 
-    private record Loss(MissCause cause, MissedMessages missed) {}
+    private record Loss(MissCause cause, long count, Instant first, Instant last) {}
 
     /** The messages that limits have removed before a consumer acknowledged them. */
     Optional<Finding> missed(Affected consumer, LedStream.LedConsumer led) {
@@ -36,8 +36,7 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
             return Optional.empty();
         }
         boolean isProblem = led.config().ackPolicy() != AckPolicy.NONE
-                && losses.stream()
-                        .anyMatch(loss -> OVERFLOWS.contains(loss.cause) && inspection.isOngoing(loss.missed.last()));
+                && losses.stream().anyMatch(loss -> OVERFLOWS.contains(loss.cause) && inspection.isOngoing(loss.last));
         FindingSeverity severity = isProblem ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
         return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_MISSED, "has missed " + totalOf(losses))
                 .because(describe("before they were processed", losses))
@@ -65,7 +64,8 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
 
     /** What an origin has removed while this stream was not connected to it. */
     Optional<Finding> skipped(StreamSourceInfo origin) {
-        if (!inspection.isRecent(origin.lastMissed())) {
+        Instant last = origin.lastMissed();
+        if (last == null || !inspection.isRecent(inspection.local(last))) {
             return Optional.empty();
         }
         return Optional.of(stream.part(origin.name())
@@ -74,7 +74,7 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                         + " by a limit or a purge while this stream was not connected to it.")
                 .remedy("Raise the limits of the origin, so that its messages outlast an interruption."
                         + Inspection.ENDS_BY_ITSELF)
-                .last(origin.lastMissed()));
+                .last(inspection.local(last)));
     }
 
     /** A work queue keeps such jobs, so there the finding lasts as long as they do. */
@@ -97,8 +97,8 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                 .map(loss -> consumer.warning(FindingKind.CONSUMER_GAVE_UP, "has given up on " + totalOf(List.of(loss)))
                         .because(how)
                         .remedy("Find the error in the application's log." + prevention + Inspection.ENDS_BY_ITSELF)
-                        .since(loss.missed.first())
-                        .last(loss.missed.last()));
+                        .since(loss.first)
+                        .last(loss.last));
     }
 
     /** The filters of a work queue's consumers do not overlap, so what they do not account for is wanted by none, or is a schedule. */
@@ -131,34 +131,35 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
     /** The causes that have lately cost messages. */
     private List<Loss> lossesOf(LedStream.LedConsumer led) {
         return led.info().missed().stream()
-                .filter(missed -> inspection.isRecent(missed.last()))
-                .map(missed -> new Loss(MissCause.ofLabel(missed.cause()), missed))
+                .map(this::lossOf)
+                .filter(loss -> inspection.isRecent(loss.last))
                 .filter(loss -> LossRules.isLoss(config.name(), led.config(), loss.cause))
                 .toList();
     }
 
+    private Loss lossOf(MissedMessages missed) {
+        return new Loss(
+                MissCause.ofLabel(missed.cause()),
+                missed.count(),
+                inspection.local(missed.first()),
+                inspection.local(missed.last()));
+    }
+
     private static String totalOf(List<Loss> losses) {
-        return Phrases.messages(
-                losses.stream().mapToLong(loss -> loss.missed.count()).sum());
+        return Phrases.messages(losses.stream().mapToLong(Loss::count).sum());
     }
 
     private static Instant firstOf(List<Loss> losses) {
-        return losses.stream()
-                .map(loss -> loss.missed.first())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        return losses.stream().map(Loss::first).min(Comparator.naturalOrder()).orElseThrow();
     }
 
     private static Instant lastOf(List<Loss> losses) {
-        return losses.stream()
-                .map(loss -> loss.missed.last())
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
+        return losses.stream().map(Loss::last).max(Comparator.naturalOrder()).orElseThrow();
     }
 
     private static String describe(String when, List<Loss> losses) {
         return losses.stream()
-                .map(loss -> Phrases.number(loss.missed.count()) + " by " + nameOf(loss.cause))
+                .map(loss -> Phrases.number(loss.count) + " by " + nameOf(loss.cause))
                 .collect(Collectors.joining(", ", "They were removed " + when + ": ", "."));
     }
 

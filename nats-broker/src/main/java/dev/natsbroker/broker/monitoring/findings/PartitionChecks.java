@@ -82,8 +82,9 @@ final class PartitionChecks {
 
     private Map<String, Instant> creationTimes(JetStreamAccount account) {
         Map<String, Instant> created = new HashMap<>();
-        account.snapshot().forEach(entry -> created.put(entry.name(), entry.created()));
-        placementsOf(account.name()).forEach(each -> created.put(each.config().name(), each.created()));
+        account.snapshot().forEach(entry -> created.put(entry.name(), inspection.local(entry.created())));
+        placementsOf(account.name())
+                .forEach(each -> created.put(each.config().name(), inspection.local(each.created())));
         return created;
     }
 

@@ -40,7 +40,7 @@ record PartitionComparison(
                 .forEach(consumer -> {
                     String name = consumer.info().name();
                     inspection.silences().read(about(name), consumer.config().metadata());
-                    if (consumer.info().created().isBefore(recently)) {
+                    if (inspection.local(consumer.info().created()).isBefore(recently)) {
                         settled.add(name);
                     }
                 });

@@ -59,7 +59,7 @@ final class StreamChecks {
             stream.origins().forEach(origin -> losses.skipped(origin).ifPresent(inspection::add));
             new MqttQueueCheck(inspection, about).run(stream.consumers());
             new ReplicaChecks(inspection, about).run(stream);
-            stream.origins().forEach(origin -> origin(about, origin, entry.created()));
+            stream.origins().forEach(origin -> origin(about, origin, inspection.local(entry.created())));
             for (LedStream.LedConsumer consumer : stream.consumers()) {
                 new ConsumerDiagnosis(inspection, losses, consumer).run();
                 distantDeadLetters(entry, consumer);

@@ -8,12 +8,15 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -312,6 +315,30 @@ class ClusterFindingsTest {
             cluster.stop("S2");
             expect("S3", "Server S3 is cut off from S1", "Check the network of S3");
             expect("S3", "Stream near cannot be reached from S3", "Check the network of S3");
+        }
+    }
+
+    @Test
+    void shouldFindMissedMessagesOnAServerWhoseClockIsAhead() {
+        cluster.start("S4", new HourAhead());
+        cluster.awaitHealthy();
+        app.create("small", 1, "'max_msgs':1,'placement':{'tags':['is:S4']}");
+        app.consumer("small", "worker");
+
+        app.publish("small", 1, 3);
+
+        cluster.await("the finding", () -> remedies("S4", "").toString().contains("has missed 2 messages"));
+    }
+
+    private static final class HourAhead implements BrokerClock {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public Instant now() {
+            return BrokerClock.system().now().plus(Duration.ofHours(1));
         }
     }
 }

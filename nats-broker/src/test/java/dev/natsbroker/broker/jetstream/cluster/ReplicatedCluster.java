@@ -10,6 +10,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import io.nats.client.Connection;
@@ -42,6 +43,7 @@ final class ReplicatedCluster implements AutoCloseable {
     private final Path folder;
     private final Disk disk;
     private final Map<String, NatsBroker> running = new TreeMap<>();
+    private final Map<String, BrokerClock> clocks = new TreeMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private UnaryOperator<NatsBrokerBuilder> elections = UnaryOperator.identity();
@@ -82,6 +84,11 @@ final class ReplicatedCluster implements AutoCloseable {
         return start(name, clusterBlock());
     }
 
+    NatsBroker start(String name, BrokerClock clock) {
+        clocks.put(name, clock);
+        return start(name);
+    }
+
     String clusterBlock() {
         String routes = running.values().stream()
                 .map(server -> "\"" + server.clusterUri() + '"')
@@ -116,6 +123,7 @@ final class ReplicatedCluster implements AutoCloseable {
                 .apply(NatsBroker.builder())
                 .options(options)
                 .disk(disk)
+                .clock(clocks.getOrDefault(name, BrokerClock.system()))
                 .log(new Lines(name))
                 .start();
         running.put(name, server);
