@@ -163,7 +163,7 @@ final class StoreArchiveRestore {
         return text.replace(folder.path().toString(), "archive");
     }
 
-    /** Deletes the unpacked files.  */
+    /** Deletes the unpacked files. */
     void close() {
         inBackground(() -> {
             folder.disk().discard(folder.path());

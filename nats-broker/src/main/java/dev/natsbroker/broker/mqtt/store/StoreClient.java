@@ -35,7 +35,6 @@ public final class StoreClient {
     /** Consecutive messages of a stream that match a filter. */
     public record StoredPage(List<MessageSnapshot> messages, boolean isLast) {}
 
-    private final MqttLoop loop;
     private final InternalClient client;
     private final StoreDomain domain;
     private final Exchanges exchanges;
@@ -45,7 +44,6 @@ public final class StoreClient {
     private int requests;
 
     StoreClient(MqttLoop loop, InternalClient client, StoreDomain domain, Runnable onNoResponders) {
-        this.loop = loop;
         this.client = client;
         this.domain = domain;
         this.messageAckStart = plainAckStart(MqttStreams.MESSAGES, domain);
