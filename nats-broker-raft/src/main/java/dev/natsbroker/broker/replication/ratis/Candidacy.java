@@ -26,6 +26,7 @@ final class Candidacy {
     private final PacketSender wire;
     private final VoteRequests requests;
     private volatile boolean isWriting;
+    private volatile long outcomeDueNanos = System.nanoTime();
 
     Candidacy(GroupContext group, RatisServer ratis, LogStore store, PacketSender wire, VoteRequests requests) {
         this.group = group;
@@ -36,18 +37,30 @@ final class Candidacy {
     }
 
     /**
-     * Whether votes for this replica are being written. It then answers no pre-vote, so only a majority with quicker disks can begin another
-     * election.
+     * Whether this replica gives an election the time to end, and so answers no pre-vote. A quick voter has timed out long before the slow ones have
+     * written, and would otherwise depose each winner. A majority that is quicker than the candidate can still begin another election.
      */
-    boolean isWriting() {
-        return isWriting;
+    boolean awaitsOutcome() {
+        return isWriting || System.nanoTime() - outcomeDueNanos < 0;
     }
 
     void write(Vote vote) throws IOException {
-        if (!vote.candidate().equals(ratis.self().toString()) || !ratis.info().isCandidate()) {
-            store.vote(vote);
+        if (vote.candidate().equals(ratis.self().toString()) && ratis.info().isCandidate()) {
+            stand(vote);
             return;
         }
+        boolean isNewVote = !vote.candidate().isEmpty() && !vote.equals(store.vote());
+        store.vote(vote);
+        if (isNewVote) {
+            awaitOutcome();
+        }
+    }
+
+    private void awaitOutcome() {
+        outcomeDueNanos = System.nanoTime() + group.timeoutNanos(VoteRequests.VOTE_TENTHS);
+    }
+
+    private void stand(Vote vote) throws IOException {
         isWriting = true;
         try (VoteRequests.Round round = requests.begin(requestsFor(vote.term()))) {
             long start = System.nanoTime();
@@ -57,6 +70,7 @@ final class Candidacy {
                     ? System.nanoTime() - start
                     : group.timeoutNanos(WAIT_TENTHS_MAX);
             round.await(this::areMajority, patience);
+            awaitOutcome();
         } finally {
             isWriting = false;
         }

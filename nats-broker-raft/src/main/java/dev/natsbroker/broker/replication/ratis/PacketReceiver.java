@@ -63,9 +63,7 @@ record PacketReceiver(
             }
             case VOTE -> {
                 var request = RequestVoteRequestProto.parseFrom(body);
-                if (!request.getPreVote() || !candidacy.isWriting()) {
-                    passToRatis(from, () -> voter.vote(from, request));
-                }
+                passToRatis(from, () -> vote(from, request));
             }
             // Bypasses the worker, which may be waiting for the end of the election.
             case VOTED -> voteRequests.replied(RequestVoteReplyProto.parseFrom(body));
@@ -82,6 +80,12 @@ record PacketReceiver(
                 tasks.execute(() -> changes.asked(from));
             }
             case GENERATION -> {}
+        }
+    }
+
+    private void vote(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
+        if (!request.getPreVote() || !candidacy.awaitsOutcome()) {
+            voter.vote(candidate, request);
         }
     }
 

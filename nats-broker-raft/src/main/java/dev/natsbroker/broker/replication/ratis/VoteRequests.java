@@ -28,7 +28,10 @@ final class VoteRequests {
      * partitioned candidate would raise its term again and again, and depose the leader on its return. After a failed round, it becomes a
      * follower.
      */
-    private static final int VOTE_TENTHS = RatisSettings.FIRST_ELECTION_TENTHS - 1;
+    static final int VOTE_TENTHS = RatisSettings.FIRST_ELECTION_TENTHS - 1;
+
+    /** Each granted request restarts the voter's timer, so a candidate that hears no replies must leave it the time to expire. */
+    private static final int LATE_REPEAT_TENTHS = 3 * RatisSettings.ELECTION_TENTHS_MAX;
 
     private final GroupContext group;
     private final RatisServer ratis;
@@ -117,12 +120,19 @@ final class VoteRequests {
         /** Retries with backoff, because a voter may just be starting. */
         private void sendIfDue() {
             boolean mayAsk = isCandidate() && (isPreVote ? gate.mayAskForVotes() : gate.mayLead());
-            if (mayAsk && (polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1)) {
+            if (mayAsk && isDue()) {
                 requests.stream()
                         .filter(request -> !replies.containsKey(voterOf(request)))
                         .forEach(this::send);
             }
             polls = mayAsk ? polls + 1 : 0;
+        }
+
+        private boolean isDue() {
+            if (isPreVote || polls <= POLLS_A_TICK * group.timeoutTicks(VOTE_TENTHS)) {
+                return polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1;
+            }
+            return polls % (POLLS_A_TICK * group.timeoutTicks(LATE_REPEAT_TENTHS)) == 0;
         }
 
         private void send(RequestVoteRequestProto request) {

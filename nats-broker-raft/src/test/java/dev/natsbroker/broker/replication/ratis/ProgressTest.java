@@ -23,6 +23,9 @@ class ProgressTest {
     /** An election and the first commit take four, and a split vote two more. The rest is for a busy machine. */
     private static final int SYNCS_MAX = 30;
 
+    /** Split votes and a busy machine cost some. */
+    private static final int ELECTIONS_MAX = 8;
+
     private TestGroup group;
     private TestMember first;
 
@@ -71,10 +74,12 @@ class ProgressTest {
     void shouldElectALeaderThatNeedsSlowVotes(int size, int slow) {
         found(size);
         slowDown(others().subList(0, slow));
+        long term = first.term();
 
         first.log.close();
 
         assertProgress("second");
+        assertThat(group.leader().term() - term).as("elections").isLessThanOrEqualTo(ELECTIONS_MAX);
         others().forEach(member -> group.awaitBlocks(member, "first", "second"));
     }
 
