@@ -73,6 +73,11 @@ public final class StoreRoot implements AutoCloseable {
         return new StoreRoot(disk, root, StoreLock.take(root));
     }
 
+    /** The same directory with the same lock, accessed through a wrapper of its disk. Only the system's disk itself is locked by {@link #open}. */
+    public StoreRoot through(Disk wrapper) {
+        return new StoreRoot(wrapper, root, lock);
+    }
+
     public Path path() {
         return root;
     }
