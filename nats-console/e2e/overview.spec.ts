@@ -153,8 +153,9 @@ test('finds killed servers, also those that died before the page opened', async 
 
     await second.stop();
     await signIn('observer', '/', first);
-    await expect(finding(page, /Server east-[23] is down/)).toHaveCount(2);
-    await expect(finding(page, 'Stream ORDERS has no leader')).toBeVisible();
+    // The last server cannot tell whether the others have died or only its links.
+    await expect(finding(page, /Server east-1 is cut off from east-[23]/)).toHaveCount(2);
+    await expect(finding(page, 'Stream ORDERS cannot be reached from east-1')).toBeVisible();
     await visit('/servers');
     await expect(
       page.getByRole('figure', { name: 'Topology' }).getByRole('link', { name: 'east-3 Down' }),
