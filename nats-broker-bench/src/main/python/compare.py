@@ -1,13 +1,16 @@
 """Compares this server with another one, as standalone servers or as clusters of three.
 
 Both sides run at once, and each is idle while the other is measured. A scenario runs once unmeasured on each, then alternately; the results are
-medians. `ns` is the CPU time per message of all servers of a side. A ratio above 1 means that ours is better.
+medians. `ns` is the CPU time per message of all servers of a side. A ratio above 1 means that ours is better. Where publishers wait, the
+floor is the rate of one round trip and one fdatasync for all messages in flight, without any replication.
 """
 import argparse
+import re
 import statistics
 import sys
 from typing import NamedTuple, Optional
 
+from floor import measure_floor
 from servers import HOST, Failure, LoadGenerator, Workspace, add_selection, free_ports, page, selected, wait_until
 
 
@@ -15,6 +18,10 @@ class Scenario(NamedTuple):
     messages: int
     arguments: str  # of natsload; {second} is the port of the second server
     reads: Optional[str] = None  # the scenario that fills its stream
+    waiters: int = 0  # how many publishers each wait for their acknowledgement
+
+    def count(self, scale):
+        return max(16, self.waiters, int(self.messages * scale))
 
 
 SINGLE = {
@@ -32,7 +39,9 @@ SINGLE = {
     "jspull": Scenario(200_000, "jspull", reads="jsfile1k"),
     "jsdedupe": Scenario(200_000, "jspub --window 512 --size 128 --dedupe"),
     "jsmem": Scenario(400_000, "jspub --window 512 --size 128 --storage memory"),
-    "jssync1": Scenario(10_000, "jspub --window 1 --size 128"),
+    "jssync1": Scenario(10_000, "jspub --window 1 --size 128", waiters=1),
+    "jssync32": Scenario(60_000, "jspub --pubs 32 --window 1 --size 1024", waiters=32),
+    "jsthreads32": Scenario(100_000, "jspub --window 32 --size 1024", waiters=32),
     "kvput": Scenario(200_000, "jspub --window 256 --size 128 --subjects {keys}"),
     "kvget": Scenario(200_000, "jsget --window 64 --subjects {keys}", reads="kvput"),
 }
@@ -48,7 +57,9 @@ CLUSTER = {
     "r3file1k": Scenario(50_000, "jspub --window 512 --size 1024 --replicas 3"),
     "r3pull": Scenario(50_000, "jspull", reads="r3file1k"),
     "r3mem": Scenario(100_000, "jspub --window 512 --size 128 --storage memory --replicas 3"),
-    "r3sync1": Scenario(2_000, "jspub --window 1 --size 128 --replicas 3"),
+    "r3sync1": Scenario(2_000, "jspub --window 1 --size 128 --replicas 3", waiters=1),
+    "r3sync32": Scenario(24_000, "jspub --pubs 32 --window 1 --size 1024 --replicas 3", waiters=32),
+    "r3threads32": Scenario(30_000, "jspub --window 32 --size 1024 --replicas 3", waiters=32),
 }
 KEYS = 10_000
 CLUSTER_SIZE = 3
@@ -90,9 +101,8 @@ def has_joined(monitor, size):
 
 
 def run(generator, servers, scenario, scale):
-    messages = max(16, int(scenario.messages * scale))
     arguments = scenario.arguments.format(second=servers[1 % len(servers)].port, keys=max(2, int(KEYS * min(scale, 1))))
-    return generator.run(servers, f"{arguments} --msgs {messages} --seconds 60")
+    return generator.run(servers, f"{arguments} --msgs {scenario.count(scale)} --seconds 60")
 
 
 def measure(generator, sides, scenario, options):
@@ -101,7 +111,7 @@ def measure(generator, sides, scenario, options):
     return list(zip(*rounds[options.warm_up:]))
 
 
-def print_row(name, results):
+def print_row(name, results, tolerance):
     def medians(key):
         return [statistics.median(result.get(key, 0) for result in side) for side in results]
 
@@ -113,8 +123,16 @@ def print_row(name, results):
 
     rate, peer_rate = medians("msgs_per_sec")
     cost, peer_cost = medians("server_ns_per_msg")
+    excess = 100 * (cost - peer_cost) / peer_cost if peer_cost else 0
+    mark = f"  COSTS {excess:.0f} % MORE" if tolerance is not None and excess > tolerance else ""
     print(COLUMNS.format(name, f"{rate:,.0f}", f"{peer_rate:,.0f}", ratio(rate, peer_rate), f"{cost:,.0f}", f"{peer_cost:,.0f}",
-                         ratio(peer_cost, cost), latencies("p50_us"), latencies("p99_us")), flush=True)
+                         ratio(peer_cost, cost), latencies("p50_us"), latencies("p99_us")) + mark, flush=True)
+
+
+def print_floor(folder, scenario, scale):
+    size = int(re.search(r"--size (\d+)", scenario.arguments)[1])
+    floor = measure_floor(folder, scenario.count(scale), size, scenario.waiters)
+    print(f"{'  floor':<12}{floor.rate(scenario.waiters):>12,.0f}  {floor}", flush=True)
 
 
 def main():
@@ -125,6 +143,7 @@ def main():
     parser.add_argument("rounds", type=int, nargs="?", default=3)
     parser.add_argument("--warm-up", type=int, default=1, metavar="ROUNDS", help="rounds that are not measured; 0 shows a server's first messages")
     parser.add_argument("--sync-always", action="store_true", help="sync_interval: always on both sides")
+    parser.add_argument("--mark-above", type=float, metavar="PERCENT", help="marks each scenario in which ours needs over that much more CPU time")
     add_selection(parser)
     options = parser.parse_args(arguments)
     names = selected(parser, options, scenarios)
@@ -140,7 +159,9 @@ def main():
             if scenario.reads not in (None, previous):
                 for side in sides:
                     run(generator, side, scenarios[scenario.reads], options.scale)
-            print_row(name, measure(generator, sides, scenario, options))
+            print_row(name, measure(generator, sides, scenario, options), options.mark_above)
+            if scenario.waiters:
+                print_floor(workspace.folder, scenario, options.scale)
 
 
 if __name__ == "__main__":

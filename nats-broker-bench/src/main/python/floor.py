@@ -1,12 +1,33 @@
-"""The least that a synced write of one message takes on this machine: a round trip to another process, and one fdatasync."""
+"""The least that a synced write of one group of messages takes on this machine: a round trip to another process, and one fdatasync."""
 import multiprocessing
 import os
 import socket
 import time
+from typing import NamedTuple
 
 from servers import HOST
 
 PAGE = 4096
+GROUPS = 2_000
+
+
+class Floor(NamedTuple):
+    """In seconds, for one group."""
+    trip: float
+    sync: float
+
+    def rate(self, group):
+        return group / (self.trip + self.sync)
+
+    def __str__(self):
+        return f"a round trip of {self.trip * 1e6:.0f} µs and a sync of {self.sync * 1e6:.0f} µs"
+
+
+def measure_floor(folder, messages, size, group):
+    """For publishers that wait, with `group` messages in flight. Only an acknowledgement comes back, so the round trip is that of one message."""
+    os.sync()  # what a server has left in the page cache
+    count = max(1, min(GROUPS, messages // group))
+    return Floor(round_trip_seconds(count, size), sync_seconds(folder, count, group * size))
 
 
 def _echo(listener, size):

@@ -2,8 +2,9 @@
 
 All sides run at once, and take turns in each round, after two rounds that are not measured; the results are medians. `server` and `app` are the
 CPU time per message in ns, of all servers and of the application. Kafka's defaults do not sync; `kafka-sync` syncs before each acknowledgement, as
-ours does. Kafka comes from Maven Central, in the version of its client on the class path. The floor of the step `one` is measured in each round too:
-a round trip between two processes, and one fdatasync.
+ours does. `kafka-share` reads with a share group, which tracks single messages as ours does. Kafka comes from Maven Central, in the version of its
+client on the class path. In the step `one` a thread waits for each acknowledgement, and in `threads` 32 do. Their floors are measured in each round
+too: a round trip between two processes, and one fdatasync.
 """
 import argparse
 import contextlib
@@ -17,14 +18,16 @@ import time
 from pathlib import Path
 
 from compare import start_cluster, start_single
-from floor import round_trip_seconds, sync_seconds
+from floor import Floor, measure_floor
 from servers import HOST, Failure, Workspace, add_selection, cpu_seconds, free_ports, selected, wait_until
 
-SIDES = ["kafka", "kafka-sync", "ours"]
+SIDES = ["kafka", "kafka-sync", "kafka-share", "ours"]
 WARM_UP = 2
 MESSAGES = 1_000_000
 BYTES = 256_000_000
 SINGLE_MESSAGES = 2_000
+MESSAGES_OF_THREADS = 64_000
+WAITERS = {"one": 1, "threads": 32}  # as in Log.java
 APPLICATIONS = "dev.natsbroker.bench.spring."
 COLUMNS = "{:<12}{:<8}{:>12}{:>12}{:>12}"
 POM = """<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>kafka</artifactId><version>1</version><dependencies>
@@ -41,6 +44,9 @@ log.dirs={store}
 min.insync.replicas={quorum}
 offsets.topic.replication.factor={replicas}
 offsets.topic.num.partitions=1
+share.coordinator.state.topic.replication.factor={replicas}
+share.coordinator.state.topic.min.isr={quorum}
+share.coordinator.state.topic.num.partitions=1
 """
 
 
@@ -104,7 +110,8 @@ def start_side(workspace, side, options):
     else:
         libraries = kafka_libraries(options.classpath)
         processes, port = start_kafka(workspace, options, libraries, syncs=side == "kafka-sync")
-        classpath, application, properties = f"{options.classpath.split(':')[0]}:{libraries}", "KafkaLog", [str(options.partitions)]
+        classpath, properties = f"{options.classpath.split(':')[0]}:{libraries}", [str(options.partitions)]
+        application = "KafkaShareLog" if side == "kafka-share" else "KafkaLog"
     command = [options.java, "-cp", classpath, APPLICATIONS + application, f"{HOST}:{port}", str(options.replicas), *properties]
     return processes, start(workspace, command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
@@ -120,9 +127,13 @@ class Side:
         """For each step: messages a second, and ns per message of all servers, of the application, and of each server from the busiest down."""
         os.sync()  # what another side has left in the page cache
         self._run("create", log)
-        figures = {step: self._run(step, log, count) for step, count in counts.items()}
+        figures = {step: self._run(step, log, count) for step, count in counts.items() if self._has(step)}
         self._run("delete", log)
         return figures
+
+    def _has(self, step):
+        """A share group has one way to read, and changes nothing for a producer."""
+        return self.name != "kafka-share" or step in ("write", "read")
 
     def _run(self, step, log, count=1):
         before = self._clocks()
@@ -150,23 +161,24 @@ def main():
     options.servers = options.servers or options.replicas
     names = selected(parser, options, SIDES)
     many = max(1, int(options.scale * min(MESSAGES, BYTES // options.size)))
-    counts = {"write": many, "read": many, "each": many, "one": max(1, int(options.scale * SINGLE_MESSAGES))}
+    counts = {"write": many, "read": many, "each": many, "one": max(1, int(options.scale * SINGLE_MESSAGES)),
+              "threads": max(1, int(options.scale * min(MESSAGES_OF_THREADS, BYTES // options.size)))}
 
     with contextlib.ExitStack() as running:
         sides = [Side(running.enter_context(Workspace()), name, options) for name in names]
         folder, rounds, floors = running.enter_context(Workspace()).new_folder(), [], []
         for number in range(WARM_UP + options.rounds):
             rounds.append([side.round(f"L{number}", counts) for side in sides])
-            os.sync()
-            floors.append((round_trip_seconds(counts["one"], options.size), sync_seconds(folder, counts["one"], options.size)))
+            floors.append({step: measure_floor(folder, counts[step], options.size, group) for step, group in WAITERS.items()})
 
     print(COLUMNS.format("side", "step", "messages/s", "server", "app"))
     for name, results in zip(names, zip(*rounds[WARM_UP:])):
-        for step in counts:
+        for step in results[0]:
             medians = [f"{statistics.median(figures):,.0f}" for figures in zip(*(result[step] for result in results))]
             print(COLUMNS.format(name, step, *medians), "  each server: " + " ".join(medians[3:]) if options.servers > 1 else "")
-    trip, sync = map(statistics.median, zip(*floors[WARM_UP:]))
-    print(COLUMNS.format("floor", "one", f"{1 / (trip + sync):,.0f}", "", "").rstrip(), f"  a round trip of {trip * 1e6:.0f} µs and a sync of {sync * 1e6:.0f} µs")
+    for step, group in WAITERS.items():
+        floor = Floor(*map(statistics.median, zip(*(each[step] for each in floors[WARM_UP:]))))
+        print(COLUMNS.format("floor", step, f"{floor.rate(group):,.0f}", "", "").rstrip(), f"  {floor}")
 
 
 if __name__ == "__main__":

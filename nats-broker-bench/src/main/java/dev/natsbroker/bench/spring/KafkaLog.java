@@ -18,22 +18,22 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Log} on a topic with one partition, with Kafka's own client and its defaults. Its arguments are those of {@link LogApp}. */
-public final class KafkaLog implements Log {
-    private static final String SERVERS = "bootstrap.servers";
+public class KafkaLog implements Log {
+    static final String SERVERS = "bootstrap.servers";
 
-    private final String address;
+    final String address;
     private final short replicas;
     private final int partitions;
     private final byte[][] keys = IntStream.range(0, KEYS)
             .mapToObj(i -> ("k" + i).getBytes(StandardCharsets.UTF_8))
             .toArray(byte[][]::new);
-    private final Admin admin;
+    final Admin admin;
     private final KafkaProducer<byte[], byte[]> batching;
 
     /** By default a lone record waits 5 ms for others. */
     private final KafkaProducer<byte[], byte[]> immediate;
 
-    private KafkaLog(String address, short replicas, int partitions) {
+    KafkaLog(String address, short replicas, int partitions) {
         this.address = address;
         this.replicas = replicas;
         this.partitions = partitions;
@@ -79,10 +79,8 @@ public final class KafkaLog implements Log {
     }
 
     @Override
-    public void writeOneByOne(String name, int count, byte[] payload) throws Exception {
-        for (int i = 0; i < count; i++) {
-            immediate.send(record(name, i, payload)).get();
-        }
+    public void writeAndWait(String name, int index, byte[] payload) throws Exception {
+        immediate.send(record(name, index, payload)).get();
     }
 
     private ProducerRecord<byte[], byte[]> record(String name, int index, byte[] payload) {

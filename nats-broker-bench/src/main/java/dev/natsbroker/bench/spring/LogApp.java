@@ -108,10 +108,8 @@ public final class LogApp implements Log {
     }
 
     @Override
-    public void writeOneByOne(String name, int count, byte[] payload) {
-        for (int i = 0; i < count; i++) {
-            jetStream.publishAsync(subject(name, i), payload).join();
-        }
+    public void writeAndWait(String name, int index, byte[] payload) {
+        jetStream.publish(subject(name, index), payload);
     }
 
     private String subject(String name, int index) {
