@@ -6,6 +6,7 @@
 #   nats-broker-bench/run.sh mqtt PEER [ROUNDS]       MQTT messages and sessions, compared with a nats-server and with Mosquitto
 #   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
 #   nats-broker-bench/run.sh ceiling                  the time of the threads and locks that all cores share, and the rate that it allows
+#   nats-broker-bench/run.sh release [ROUNDS]         load and cluster, compared with the last release; marks what costs over a tenth more
 #   nats-broker-bench/run.sh soak [MINUTES]           an hour of streams, consumers and connections that come and go; memory must be level
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
 #   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
@@ -16,11 +17,13 @@
 #   nats-broker-bench/run.sh log-app ADDRESS REPLICAS that application alone, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first five need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
+# release needs the same and Git, and takes --scale.
 # kafka needs Linux and Python, and takes these too. soak needs Linux, Python and a JDK, and takes --help.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 server=$root/nats-server
 programs=$root/nats-broker-bench/src/main/python
+releases=$root/nats-broker-app/src/test/resources/dev/natsbroker/app/upgrade/releases.txt
 
 usage() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 
@@ -31,6 +34,18 @@ build() {
 build_server() {
   build -pl nats-broker-app package
   [[ $builds == no ]] || "$server" --make-cache
+}
+
+# Sets version and launcher to those of the last release, whose checkout stays in the cache. A launcher builds its own server.
+build_last_release() {
+  local commit checkout
+  read -r version commit < <(tail -n 1 "$releases")
+  checkout=${XDG_CACHE_HOME:-$HOME/.cache}/nats-broker/benchmarked/$commit
+  launcher=$checkout/nats-server
+  [[ $builds == yes || ! -x $launcher ]] || return 0
+  [[ -d $checkout ]] || git clone -q --no-checkout "$root" "$checkout"
+  git -C "$checkout" checkout -q --force --detach "$commit"
+  "$launcher" --make-cache
 }
 
 # Sets jar and classpath, with the libraries of a Maven scope. A jar, since class archives do not support directories.
@@ -59,6 +74,14 @@ case ${1:-} in
     [[ $# -ge 2 ]] || usage
     build_server
     exec python3 -B "$programs/compare.py" "$1" "$server" "${@:2}" ;;
+  release)
+    [[ " $* " != *' --help '* && " $* " != *' --only'* ]] || usage
+    build_server
+    build_last_release
+    for kind in load cluster; do
+      echo "$kind: the peer is $version, $launcher"
+      python3 -B "$programs/compare.py" "$kind" "$server" "$launcher" "${@:2}" --mark-above 10
+    done ;;
   mqtt)
     [[ $# -ge 2 ]] || usage
     build_server
