@@ -170,6 +170,16 @@ class LauncherTest {
     }
 
     @Test
+    void shouldOptimizeSoonerWithJetStream() throws Exception {
+        Path file = Files.writeString(root.resolve("streams.conf"), "jetstream { store_dir: data }");
+        String sooner = "-XX:Tier2InvokeNotifyFreqLog=16";
+
+        assertThat(launch().output()).contains("AOTCache=").doesNotContain(sooner);
+        assertThat(launch("-js").output()).contains(sooner);
+        assertThat(launch("-c", file.toString()).output()).contains(sooner);
+    }
+
+    @Test
     void shouldReplaceACacheThatIsOlderThanTheBuild() throws Exception {
         launch(CLUSTER);
         try (Stream<Path> caches = Files.list(root.resolve(CACHES))) {
