@@ -114,15 +114,27 @@ public final class LogStore implements AutoCloseable {
 
     /** Makes pending entries durable: all of them, or as many as fit into one file. */
     public void sync() throws IOException {
+        syncEntries();
+        markSynced();
+    }
+
+    /** The part of {@link #sync} that an acknowledgement has to wait for; {@link #markSynced} is the rest. */
+    public void syncEntries() throws IOException {
         change(endLock, () -> {
             List<Entry> entries = recent.read(durable + 1, logIndex().last().index(), directory.segmentBytes());
             if (!entries.isEmpty()) {
                 segments.append(entries);
                 durable = entries.get(entries.size() - 1).index();
-                synced.write(durable);
-                recent.shrink(RECENT_BYTES, durable);
-                recent.shrink(RELEASED_BYTES, Math.min(released, durable));
             }
+        });
+    }
+
+    /** Records how far the log is durable, so that a later loss of these entries is recognized. */
+    public void markSynced() throws IOException {
+        change(endLock, () -> {
+            synced.write(durable);
+            recent.shrink(RECENT_BYTES, durable);
+            recent.shrink(RELEASED_BYTES, Math.min(released, durable));
         });
     }
 

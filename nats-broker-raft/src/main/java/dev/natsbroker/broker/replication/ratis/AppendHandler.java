@@ -2,12 +2,15 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.DamagedLogException;
+import dev.natsbroker.broker.replication.log.Entry;
 import dev.natsbroker.broker.replication.log.LogBase;
 import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Passes a leader's entries to Ratis, and its replies back. Owned by the worker. */
@@ -16,6 +19,7 @@ final class AppendHandler {
     private final GroupContext group;
     private final RatisServer ratis;
     private final LogStore store;
+    private final Syncer syncer;
     private final PacketSender wire;
     private final GroupProgress progress;
     private final Consumer<LogBase> restart;
@@ -26,12 +30,14 @@ final class AppendHandler {
             GroupContext group,
             RatisServer ratis,
             LogStore store,
+            Syncer syncer,
             PacketSender wire,
             GroupProgress progress,
             Consumer<LogBase> restart) {
         this.group = group;
         this.ratis = ratis;
         this.store = store;
+        this.syncer = syncer;
         this.wire = wire;
         this.progress = progress;
         this.restart = restart;
@@ -57,12 +63,32 @@ final class AppendHandler {
         }
         // Read now: later it might refer to a newer leader's log.
         long committed = Math.min(group.events.committed(), store.durable());
-        return ratis.appendEntries(request.toProto(wire.address(leader, wire.self())))
-                .thenAccept(reply -> {
-                    AppendReply answer = AppendReply.of(
-                            request, reply, committed, group.checkpoint().index(), group.leaseNanos());
-                    wire.send(Packet.Kind.APPENDED, leader, answer.toBytes());
-                });
+        boolean continuesLog = isQuick(request);
+        CompletableFuture<AppendEntriesReplyProto> reply =
+                ratis.appendEntries(request.toProto(wire.address(leader, wire.self())));
+        if (continuesLog && hasEntriesOf(request)) {
+            long last = request.previous().index() + request.entries().size();
+            // Ratis has accepted the entries, and would say the same on another thread once they are durable.
+            return syncer.whenDurable(last)
+                    .thenRun(() -> send(
+                            leader, AppendReply.accepted(request, last, committed, checkpoint(), group.leaseNanos())));
+        }
+        return reply.thenAccept(
+                answer -> send(leader, AppendReply.of(request, answer, committed, checkpoint(), group.leaseNanos())));
+    }
+
+    private boolean hasEntriesOf(AppendEntries request) {
+        List<Entry> entries = request.entries();
+        return !entries.isEmpty()
+                && store.logIndex().contains(entries.get(entries.size() - 1).mark());
+    }
+
+    private long checkpoint() {
+        return group.checkpoint().index();
+    }
+
+    private void send(RaftPeerId leader, AppendReply reply) {
+        wire.send(Packet.Kind.APPENDED, leader, reply.toBytes());
     }
 
     private void requireKept(LogPosition acknowledged) throws DamagedLogException {
@@ -80,7 +106,7 @@ final class AppendHandler {
         if (isStale || !leader.equals(ratis.info().getLeaderId())) {
             return;
         }
-        if (group.checkpoint().index() >= base.index()) {
+        if (checkpoint() >= base.index()) {
             restart.accept(base);
         } else if (base.index() > neededCheckpoint) {
             neededCheckpoint = base.index();

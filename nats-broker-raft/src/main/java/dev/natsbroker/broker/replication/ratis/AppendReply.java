@@ -33,6 +33,12 @@ record AppendReply(
                 request.term(), request.call(), reply.getTerm(), fits, index, committed, checkpoint, leaseNanos);
     }
 
+    /** The reply of a follower in the request's term that has its entries, up to {@code index}, on disk. */
+    static AppendReply accepted(AppendEntries request, long index, long committed, long checkpoint, long leaseNanos) {
+        return new AppendReply(
+                request.term(), request.call(), request.term(), true, index, committed, checkpoint, leaseNanos);
+    }
+
     byte[] toBytes() {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putLong(leaderTerm).putLong(call).putLong(term).put((byte) (fits ? 1 : 0));

@@ -10,7 +10,7 @@ final class CommitSteps {
     static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** Well below the lag at which a replica is no longer shown as current. */
-    static final int STEP_ENTRIES = 8;
+    static final int STEP_ENTRIES = 16;
 
     private long sent = -1;
     private long stepEndNanos;

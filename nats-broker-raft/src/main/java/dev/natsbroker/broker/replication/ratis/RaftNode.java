@@ -112,7 +112,7 @@ final class RaftNode implements PeerRpc.Sender {
         syncer.start();
         ratis.start();
         faults.voteWhileBeingAdmitted();
-        var appends = new AppendHandler(group, ratis, store, wire, progress, this::restart);
+        var appends = new AppendHandler(group, ratis, store, syncer, wire, progress, this::restart);
         var receiver = new PacketReceiver(
                 group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, candidacy, changes);
         stopListening = group.host.network().listen(group.topic, receiver);

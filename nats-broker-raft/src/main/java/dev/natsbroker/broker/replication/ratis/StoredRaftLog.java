@@ -144,7 +144,9 @@ final class StoredRaftLog extends RaftLogBase {
             ownBytes.addAndGet(entry.getSerializedSize());
         }
         store.append(Protos.entryOf(entry));
-        syncer.wake();
+        if (!entry.hasStateMachineLogEntry()) { // for a block, see Followers.appended
+            syncer.wake();
+        }
         return CompletableFuture.completedFuture(entry.getIndex());
     }
 

@@ -104,16 +104,33 @@ final class Syncer {
             settledIndex = store.durable();
             settledNanos = System.nanoTime();
         }
-        Waiter first = waiters.peek();
-        if (first != null
-                && (first.index() <= store.durable() || first.durable().isDone())) {
-            waiters.remove().durable().complete(first.index());
+        if (isFirstWaiterDue()) {
+            releaseWaiters();
         } else if (store.durable() < store.logIndex().last().index()) {
-            onDevice(store::sync);
-            lastSyncNanos = System.nanoTime() - busySinceNanos;
-            onSynced.run();
+            sync();
         } else {
             LockSupport.parkNanos(settleNanos);
+        }
+    }
+
+    private void sync() throws IOException {
+        onDevice(store::syncEntries);
+        lastSyncNanos = System.nanoTime() - busySinceNanos;
+        releaseWaiters();
+        onSynced.run();
+        onDevice(store::markSynced);
+    }
+
+    private boolean isFirstWaiterDue() {
+        Waiter first = waiters.peek();
+        return first != null
+                && (first.index() <= store.durable() || first.durable().isDone());
+    }
+
+    private void releaseWaiters() {
+        while (isFirstWaiterDue()) {
+            Waiter first = waiters.remove();
+            first.durable().complete(first.index());
         }
     }
 

@@ -78,6 +78,20 @@ class LogStoreTest {
     }
 
     @Test
+    void shouldKeepEntriesThatWereSyncedButNotYetMarked() throws IOException {
+        LogStore store = create();
+        append(store, 1, 2);
+        Entry last = entry(1, store.durable() + 1);
+        store.append(last);
+
+        store.syncEntries();
+        disk = disk.image(true);
+
+        assertThat(store.durable()).isEqualTo(last.index());
+        assertThat(open().logIndex().last()).isEqualTo(last.mark());
+    }
+
+    @Test
     void shouldKeepItsGenerationAndThoseOfTheLatestMembersOverALossOfPower() throws IOException {
         LogStore store = create();
         for (int member = 1; member <= 40; member++) {

@@ -61,6 +61,26 @@ class SlowDiskTest {
     }
 
     @Test
+    void shouldNotCommitWhatTheFollowersHoldOnlyInMemory() {
+        found(NEVER);
+        group.member(1).disk.observe(diskAnswers::join);
+        group.member(2).disk.observe(diskAnswers::join);
+        long before = leader.log.status().committed();
+        long bytes = leader.log.status().stored().bytes();
+
+        CompletableFuture<LogPosition> second = leader.propose("second");
+        group.await(
+                "the entry on all members",
+                () -> group.members.stream()
+                        .allMatch(member -> member.log.status().stored().last().index() > before));
+        group.await("the leader's write", () -> leader.log.status().stored().bytes() > bytes);
+
+        assertThat(second).isNotDone();
+        diskAnswers.complete(null);
+        group.await("the commit", second::isDone);
+    }
+
+    @Test
     void shouldHoldOnlySoMuchThatItsDiskLacks() {
         found(NEVER);
         leader.disk.observe(diskAnswers::join);
