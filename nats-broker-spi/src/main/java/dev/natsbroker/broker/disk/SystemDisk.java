@@ -247,7 +247,9 @@ final class SystemDisk implements Disk {
 
     private static void shrink(FileChannel deleted) {
         try {
-            for (long size = deleted.size() - DELETE_STEP_BYTES; size > 0; size -= DELETE_STEP_BYTES) {
+            // At multiples of the step, so that the kernel has no cached pages to split and clear.
+            long last = (deleted.size() - 1) / DELETE_STEP_BYTES * DELETE_STEP_BYTES;
+            for (long size = last; size > 0; size -= DELETE_STEP_BYTES) {
                 deleted.truncate(size);
             }
         } catch (IOException e) {

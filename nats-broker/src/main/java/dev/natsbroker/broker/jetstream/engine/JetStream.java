@@ -175,7 +175,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         for (LaneResources lane : lanes) {
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
-            lane.lane().execute(() -> local.opened(opened, UnwrittenTails.writtenAtOnce(unwrittenMax)));
+            lane.lane().execute(() -> local.opened(opened, new UnwrittenTails(unwrittenMax, local::isAwaited)));
         }
         reserve.restore(); // before a lane opens it
         lanes.forEach(maintenance::start); // which would take the missing reserve for a full disk

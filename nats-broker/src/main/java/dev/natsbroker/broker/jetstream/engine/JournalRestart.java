@@ -179,7 +179,7 @@ final class JournalRestart {
         try {
             journal.reopened(
                     parts.logs().open(lane.number(), recovery.startPosition(), lane, journal),
-                    UnwrittenTails.writtenAtOnce(parts.unwrittenMax()),
+                    new UnwrittenTails(parts.unwrittenMax(), journal::isAwaited),
                     setup.laneFactory().commitsOf(lane.lane()));
         } catch (IOException | RuntimeException e) {
             stores.values().forEach(FileStreamStore::abandon);

@@ -25,6 +25,7 @@ final class Committer {
     private final FullDisk fullDisk;
     private final DelayedTask delayedForce;
     private final DelayedTask checkpointRetry;
+    private final CommitSize size = new CommitSize();
     private long durable;
 
     /** The highest position for whose sync a client waits. */
@@ -60,6 +61,10 @@ final class Committer {
 
     long durable() {
         return durable;
+    }
+
+    boolean hasSmallCommits() {
+        return size.isSmall();
     }
 
     /** With a sync interval, entries count as durable when they are written. */
@@ -267,6 +272,7 @@ final class Committer {
 
     private void becomeDurable(long position) {
         if (position > durable) {
+            size.committed(position - durable);
             durable = position;
             setup.listener().durable(position);
         }

@@ -116,6 +116,11 @@ public final class Journal implements SharedLog {
     }
 
     @Override
+    public boolean hasSmallCommits() {
+        return committer.hasSmallCommits();
+    }
+
+    @Override
     public long durablePosition() {
         return committer.durable();
     }

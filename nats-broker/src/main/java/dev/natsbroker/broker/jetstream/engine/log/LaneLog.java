@@ -61,6 +61,11 @@ public final class LaneLog implements LogListener {
         return shared.commits();
     }
 
+    /** Whether publishers wait for the next commit with little else in flight, so that other writes should not precede it. */
+    public boolean isAwaited() {
+        return !commits().isEmpty() && current.hasSmallCommits();
+    }
+
     /** Where its stores write. Thread-safe. */
     public CommandLog commands() {
         return current;
@@ -280,6 +285,12 @@ public final class LaneLog implements LogListener {
         public @Nullable BlobFiles blobs() {
             SharedLog own = log;
             return own == null ? null : own.blobs();
+        }
+
+        @Override
+        public boolean hasSmallCommits() {
+            SharedLog own = log;
+            return own != null && own.hasSmallCommits();
         }
 
         @Override

@@ -9,7 +9,9 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,6 +47,18 @@ class PostponedWriteTest {
 
         assertThat(hasSegmentFile()).isTrue();
         assertHoldsAll(store);
+    }
+
+    @Test
+    void shouldWriteUpToAMultipleOfTheTailAndKeepTheRecordsAfterIt() throws IOException {
+        append(9, 100);
+
+        tails.writePostponed();
+
+        Path segment = rig.disk.files(path -> path.toString().endsWith(".seg")).get(0);
+        assertThat(rig.disk.read(segment)).hasSize(2 * TAIL_BYTES);
+        assertHoldsAll(store);
+        assertHoldsAll(rig.crashAndOpen());
     }
 
     @Test

@@ -15,6 +15,7 @@ final class RecordingLog implements CommandLog {
     private long position = 1000;
     boolean failing;
     boolean full;
+    boolean smallCommits;
 
     @Override
     public long append(long asset, byte type, byte[] bytes, int offset, int length) {
@@ -29,6 +30,11 @@ final class RecordingLog implements CommandLog {
     @Override
     public long position() {
         return position;
+    }
+
+    @Override
+    public boolean hasSmallCommits() {
+        return smallCommits;
     }
 
     @Override

@@ -63,6 +63,19 @@ class WritebackTest {
     }
 
     @Test
+    void shouldLeaveTheDiskToTheLogWhileItsCommitsAreSmall() {
+        FileStreamStore store = create(waiting::add);
+        rig.log.smallCommits = true;
+        append(store, 3 * MEBIBYTE, false);
+        assertThat(waiting).isEmpty();
+
+        rig.log.smallCommits = false;
+        append(store, MEBIBYTE, false);
+
+        assertThat(waiting).hasSize(1);
+    }
+
+    @Test
     void shouldNotSyncMessagesThatAreRemovedAtOnce() {
         append(create(waiting::add), 2 * MEBIBYTE, true);
 

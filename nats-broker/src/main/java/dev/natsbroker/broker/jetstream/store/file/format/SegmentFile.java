@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -60,17 +59,6 @@ public final class SegmentFile implements DiskFile {
             }
         } catch (DiskFullException e) {
             // the next start tries again
-        }
-    }
-
-    /** Syncs the bytes that a segment has in files of its own, but not its extents. Thread-safe. */
-    public static void forceOwnBytes(Disk disk, Path path) throws IOException {
-        for (Path each : List.of(path, StreamFiles.inlineOf(path))) {
-            if (disk.exists(each)) {
-                try (DiskFile file = disk.openExisting(each)) {
-                    file.force();
-                }
-            }
         }
     }
 

@@ -170,7 +170,7 @@ public record StreamFiles(Path directory) {
         return beside(segment, EXTENTS_COPY);
     }
 
-    static Path inlineOf(Path segment) {
+    public static Path inlineOf(Path segment) {
         return beside(segment, INLINE);
     }
 

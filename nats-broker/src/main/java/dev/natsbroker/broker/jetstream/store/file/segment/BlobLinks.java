@@ -181,8 +181,9 @@ public final class BlobLinks {
 
     private void copy(Segment segment, Tail tail, int from, int to) throws IOException {
         if (from < to) {
-            segments.file(segment).write(ByteBuffer.wrap(tail.buffer, from - tail.offset, to - from), from);
-            writeback.written(segment, to - from);
+            SegmentFile file = segments.file(segment);
+            file.write(ByteBuffer.wrap(tail.buffer, from - tail.offset, to - from), from);
+            writeback.written(segment, file, to - from);
         }
     }
 

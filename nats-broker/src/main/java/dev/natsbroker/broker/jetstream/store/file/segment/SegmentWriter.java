@@ -171,8 +171,13 @@ public final class SegmentWriter {
     /** Writes a full tail that has waited for the log to be committed. */
     void writePostponed() {
         isPostponed = false;
-        if (tail.isFull()) {
-            flushIfPossible();
+        try {
+            if (tail.isFull()) {
+                context.health().ensureAlive();
+                spill();
+            }
+        } catch (StoreFullException | StoreFailedException e) {
+            // reported by isFull() or hasFailed(), and to the next change
         }
     }
 
@@ -409,19 +414,16 @@ public final class SegmentWriter {
         tail.startAt(newest.written, newest.written);
     }
 
-    /** Writes a full tail up to its last multiple of the tail's size; the record that crosses this boundary stays in the tail as a whole. */
+    /** Writes a full tail up to its last multiple of the tail's size; the records from the one that crosses this boundary stay in the tail. */
     private void spill() {
         Segment newest = segments.newest();
 
         if (newest == null) {
             return;
         }
-        if (tail.hasRunOver()) {
-            flushForAppend();
-            return;
-        }
+
         byte[] written = tail.buffer;
-        int at = tail.last;
+        int at = tail.crossing;
         int kept = tail.length - at;
         try {
             writeUpTo(newest, tail.spillEnd(), kept);

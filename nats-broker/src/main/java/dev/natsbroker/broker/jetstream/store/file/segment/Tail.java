@@ -20,8 +20,8 @@ public final class Tail {
     int length;
     /** Where the first of its records begins in the file. */
     int offset;
-    /** The buffer offset of the last appended record. */
-    int last;
+    /** The buffer offset of the record that reaches {@link #spillEnd}, if the tail is full. */
+    int crossing;
     /** The file offset at which the tail is full. */
     private int spillAt;
 
@@ -48,7 +48,7 @@ public final class Tail {
     void startAt(int start, int written) {
         offset = start;
         length = 0;
-        last = 0;
+        crossing = 0;
         spillAt = written - written % usual + usual;
     }
 
@@ -66,11 +66,6 @@ public final class Tail {
         return length / OVERRUN_FACTOR < usual;
     }
 
-    /** Whether it has accepted records since it became full. */
-    boolean hasRunOver() {
-        return offset + last >= spillAt;
-    }
-
     /** The offset up to which a full tail is written: the last multiple of its size. */
     int spillEnd() {
         return end() / usual * usual;
@@ -78,8 +73,11 @@ public final class Tail {
 
     /** Adds a record that was written after the others. */
     void appended(int recordLength) {
-        last = length;
+        int start = length;
         length += recordLength;
+        if (isFull() && offset + start < spillEnd()) {
+            crossing = start;
+        }
     }
 
     /** Ensures capacity for {@code more} bytes after the current ones. */

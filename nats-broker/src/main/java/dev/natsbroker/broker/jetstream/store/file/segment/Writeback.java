@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.LostWritesException;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentFile;
+import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Has a busy stream's segments written to the disk a little at a time. A device serves its requests in turn, so the log's syncs, and with them all
  * publishers, would otherwise wait at each checkpoint until it has written everything since the last one. Owned by the stream's lane.
+ *
+ * <p>That holds for large commits. Of small ones a checkpoint delays one in a thousand, whereas the steps would delay one in twenty, and take a fifth of
+ * their rate.
  */
 final class Writeback {
     private static final int STEP_BYTES = 512 << 10;
@@ -24,11 +29,12 @@ final class Writeback {
     }
 
     /** Counts bytes that were written to the page cache. Those of a queue that is being emptied may never have to reach the disk. */
-    void written(Segment segment, int bytes) {
-        waitingBytes += segment.isMostlyDead() ? 0 : bytes;
+    void written(Segment segment, SegmentFile file, int bytes) {
+        waitingBytes += segment.isMostlyDead() || context.log().hasSmallCommits() ? 0 : bytes;
         if (waitingBytes >= STEP_BYTES && isRunning.compareAndSet(false, true)) {
             waitingBytes = 0;
-            Path path = context.files().segment(segment.first, segment.generation);
+            Path own = context.files().segment(segment.first, segment.generation);
+            Path path = file.hasExtents() ? StreamFiles.inlineOf(own) : own;
             try {
                 context.background().execute(() -> force(path));
             } catch (RejectedExecutionException e) {
@@ -37,9 +43,9 @@ final class Writeback {
         }
     }
 
-    private void force(Path segment) {
-        try {
-            SegmentFile.forceOwnBytes(context.disk(), segment);
+    private void force(Path path) {
+        try (DiskFile file = context.disk().openExisting(path)) {
+            file.force();
         } catch (LostWritesException e) {
             context.health().fail(e); // the checkpoint's own sync might not report it again
         } catch (IOException e) {
