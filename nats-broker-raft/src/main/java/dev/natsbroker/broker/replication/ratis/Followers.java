@@ -73,7 +73,7 @@ final class Followers {
         return 2 * quick > ratis.members().size();
     }
 
-    /** Called when Ratis has appended a block of the given size. It is sent before it is written here, since a follower's copy takes longer. */
+    /** Called when Ratis appends a block of the given size, while the worker waits for that. */
     void appended(long index, int bytes) {
         long now = System.nanoTime();
         for (PipelinedAppender appender : appenders) {
@@ -83,7 +83,7 @@ final class Followers {
                 appender.gather(index, bytes);
             }
         }
-        syncer.wake();
+
         appenders.forEach(PipelinedAppender::sendIfDue);
     }
 

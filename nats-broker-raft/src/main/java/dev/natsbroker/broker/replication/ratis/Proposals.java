@@ -21,15 +21,14 @@ final class Proposals {
     private final RatisServer ratis;
     private final LogStore store;
     private final Events events;
-    private final Followers followers;
+
     private final Queue<Proposal> waiting = new ArrayDeque<>();
     private long writes;
 
-    Proposals(RatisServer ratis, LogStore store, Events events, Followers followers) {
+    Proposals(RatisServer ratis, LogStore store, Events events) {
         this.ratis = ratis;
         this.store = store;
         this.events = events;
-        this.followers = followers;
     }
 
     void propose(long term, byte[] block) throws IOException {
@@ -60,9 +59,7 @@ final class Proposals {
         } catch (ServerNotReadyException hasShutDown) {
             return false;
         }
-        if (proposal.appendedParts() > before) {
-            followers.appended(proposal.lastMark().index(), part.data().remaining());
-        } else if (!reply.isDone()) {
+        if (proposal.appendedParts() == before && !reply.isDone()) {
             throw new IllegalStateException("Ratis has neither appended a block nor rejected it");
         }
         return proposal.appendedParts() != before;

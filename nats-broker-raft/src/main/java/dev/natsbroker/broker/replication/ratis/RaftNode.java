@@ -90,7 +90,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.leaderChanges = new LeaderChanges(group, progress);
         this.voter = new Voter(ratis, faults, store, wire, gate, progress, leaderChanges);
         this.followers = new Followers(group, tasks, ratis, store, progress, syncer);
-        this.proposals = new Proposals(ratis, store, group.events, followers);
+        this.proposals = new Proposals(ratis, store, group.events);
         this.leaderRole = new LeaderRole(group, tasks, ratis, wire, followers, syncer, leaderChanges);
         this.changes = new MembershipChanges(group, ratis, wire, followers, leaderRole);
     }
@@ -104,7 +104,7 @@ final class RaftNode implements PeerRpc.Sender {
                         : logIndex.base().index());
         long committed = group.events.committedIn(store);
         RaftLog log = new StoredRaftLog(
-                ratis.division(), store, syncer, candidacy, plug, committed, group.events, tasks, followers::flushSoon);
+                ratis.division(), store, syncer, candidacy, plug, committed, group.events, tasks, followers);
         log.open(committed, entry -> {});
         plug.install(log, scratch);
         logIndex.members().values().forEach(plug::addConfiguration);

@@ -43,7 +43,7 @@ final class StoredRaftLog extends RaftLogBase {
     private final LogPlug plug;
     private final Events events;
     private final NodeTasks tasks;
-    private final Runnable onLeaderCommit;
+    private final Followers followers;
 
     /** The writes of this server until Ratis has applied them, which is when it completes their requests. */
     private final Map<Long, LogEntryProto> ownWrites = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ final class StoredRaftLog extends RaftLogBase {
             long committed,
             Events events,
             NodeTasks tasks,
-            Runnable onLeaderCommit) {
+            Followers followers) {
         super(division.getMemberId(), () -> committed, division.getRaftServer().getProperties());
         this.store = store;
         this.syncer = syncer;
@@ -71,7 +71,7 @@ final class StoredRaftLog extends RaftLogBase {
         this.plug = plug;
         this.events = events;
         this.tasks = tasks;
-        this.onLeaderCommit = onLeaderCommit;
+        this.followers = followers;
     }
 
     /**
@@ -86,7 +86,7 @@ final class StoredRaftLog extends RaftLogBase {
         }
         events.committed(getLastCommittedIndex());
         if (isLeader) {
-            onLeaderCommit.run();
+            followers.flushSoon();
         }
         return ownBytes.get() >= APPLY_BATCH_BYTES || store.logIndex().members().higherKey(before) != null;
     }
@@ -143,10 +143,12 @@ final class StoredRaftLog extends RaftLogBase {
             ownWrites.put(entry.getIndex(), entry);
             ownBytes.addAndGet(entry.getSerializedSize());
         }
-        store.append(Protos.entryOf(entry));
-        if (!entry.hasStateMachineLogEntry()) { // for a block, see Followers.appended
-            syncer.wake();
+        Entry stored = Protos.entryOf(entry);
+        store.append(stored);
+        if (entry.hasStateMachineLogEntry()) { // sent first, since a follower's copy takes longer than this server's
+            followers.appended(stored.index(), stored.length());
         }
+        syncer.wake();
         return CompletableFuture.completedFuture(entry.getIndex());
     }
 

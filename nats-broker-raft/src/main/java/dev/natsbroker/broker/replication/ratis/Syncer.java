@@ -2,9 +2,9 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.LockSupport;
 
 /** The thread that makes entries durable. Entries that arrive during one fsync are batched for the next. Thread-safe. */
@@ -22,7 +22,7 @@ final class Syncer {
     private final Runnable onSynced;
     private final LogStore store;
     private final Thread thread;
-    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+    private final Deque<Waiter> waiters = new ConcurrentLinkedDeque<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean isStopped;
     private volatile boolean isBusy;
@@ -47,7 +47,12 @@ final class Syncer {
         LockSupport.unpark(thread);
     }
 
+    /** Callers for the same entry share a future, which saves waking the thread again. */
     CompletableFuture<Long> whenDurable(long index) {
+        Waiter latest = waiters.peekLast();
+        if (latest != null && latest.index() == index && !latest.durable().isCancelled()) {
+            return latest.durable();
+        }
         Waiter waiter = new Waiter(index, new CompletableFuture<>());
         waiters.add(waiter);
         wake();
