@@ -11,7 +11,6 @@ import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -55,9 +54,21 @@ class PostponedWriteTest {
 
         tails.writePostponed();
 
-        Path segment = rig.disk.files(path -> path.toString().endsWith(".seg")).get(0);
-        assertThat(rig.disk.read(segment)).hasSize(2 * TAIL_BYTES);
+        assertThat(writtenBytes()).isEqualTo(2 * TAIL_BYTES);
         assertHoldsAll(store);
+        assertHoldsAll(rig.crashAndOpen());
+    }
+
+    @Test
+    void shouldWriteInSmallerStepsBesideSmallCommits() throws IOException {
+        rig.log.smallCommits = true;
+        append(5, 100);
+        tails.writePostponed();
+        append(1, 100);
+
+        tails.writePostponed();
+
+        assertThat(writtenBytes()).isStrictlyBetween(TAIL_BYTES, 2 * TAIL_BYTES);
         assertHoldsAll(rig.crashAndOpen());
     }
 
@@ -98,6 +109,7 @@ class PostponedWriteTest {
         Random random = new Random(seed);
         for (int step = 0; step < 300; step++) {
             isLogAwaited = random.nextInt(4) > 0;
+            rig.log.smallCommits = step % 20 < 10;
             append(random.nextInt(8), random.nextInt(random.nextInt(10) == 0 ? 2 * TAIL_BYTES : 150));
             if (random.nextInt(3) == 0) {
                 tails.writePostponed();
@@ -121,6 +133,12 @@ class PostponedWriteTest {
             store.append(message);
             payloads.add(payload);
         }
+    }
+
+    private int writtenBytes() throws IOException {
+        return rig.disk.read(
+                        rig.disk.files(path -> path.toString().endsWith(".seg")).get(0))
+                .length;
     }
 
     private boolean hasSegmentFile() {

@@ -18,9 +18,9 @@ public record FileStoreOptions(
     private static final int SECTOR_BYTES = 512;
     private static final int PAGE_BYTES = 4096;
 
-    /** Segments of 16 MiB, a tail of 128 KiB, which is written in the time of a sync, 48 MiB of indexes, 4 compactions. */
+    /** Segments of 16 MiB, a tail of 256 KiB, 48 MiB of indexes, 4 compactions. */
     public static final FileStoreOptions DEFAULT =
-            new FileStoreOptions(16 << 20, 128 << 10, 48 << 20, 4, DiskIndexOptions.DEFAULT);
+            new FileStoreOptions(16 << 20, 256 << 10, 48 << 20, 4, DiskIndexOptions.DEFAULT);
 
     /** Checks the ranges. */
     public FileStoreOptions {

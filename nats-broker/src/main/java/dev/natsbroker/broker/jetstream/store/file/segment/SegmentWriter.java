@@ -157,6 +157,10 @@ public final class SegmentWriter {
         }
     }
 
+    private boolean isLogAwaited() {
+        return shared != null && shared.isLogAwaited();
+    }
+
     private boolean postponeWrite() {
         if (shared == null || !shared.isLogAwaited() || !tail.mayRunOver()) {
             return false;
@@ -414,7 +418,7 @@ public final class SegmentWriter {
         tail.startAt(newest.written, newest.written);
     }
 
-    /** Writes a full tail up to its last multiple of the tail's size; the records from the one that crosses this boundary stay in the tail. */
+    /** Writes a full tail up to the last multiple of its step; the records from the one that crosses this boundary stay in the tail. */
     private void spill() {
         Segment newest = segments.newest();
 
@@ -430,6 +434,7 @@ public final class SegmentWriter {
         } catch (DiskFullException e) {
             throw noSpace(e);
         }
+        tail.useSmallSteps(isLogAwaited() && context.log().hasSmallCommits());
         tail.startAt(tail.offset + at, newest.written);
         System.arraycopy(written, at, tail.buffer, 0, kept);
         tail.appended(kept);

@@ -12,7 +12,13 @@ public final class Tail {
     /** A tail whose write is postponed grows to this multiple of its usual size. */
     private static final int OVERRUN_FACTOR = 3;
 
+    /** This part of the usual size is written in less time than a sync of the log takes. */
+    private static final int SMALL_STEP_PART = 4;
+
     private final int usual;
+
+    /** The tail is written up to a multiple of this in the file. */
+    private int step;
 
     /** Holds {@link #length} bytes that belong at {@link #offset} of the file. */
     byte[] buffer = NOTHING;
@@ -32,6 +38,7 @@ public final class Tail {
      */
     public Tail(int usual) {
         this.usual = usual;
+        this.step = usual;
     }
 
     /** The length of the file including the tail. */
@@ -43,13 +50,18 @@ public final class Tail {
      * Resets to an empty tail.
      *
      * @param start where the next record begins in the file
-     * @param written the bytes written to the file; the tail is full at the next multiple of its usual size
+     * @param written the bytes written to the file; the tail is full at the next multiple of its step
      */
     void startAt(int start, int written) {
         offset = start;
         length = 0;
         crossing = 0;
-        spillAt = written - written % usual + usual;
+        spillAt = written - written % step + step;
+    }
+
+    /** Chooses the size of the following writes; to be called just before {@link #startAt}. */
+    void useSmallSteps(boolean areSmall) {
+        step = areSmall ? usual / SMALL_STEP_PART : usual;
     }
 
     boolean isFull() {
@@ -66,9 +78,9 @@ public final class Tail {
         return length / OVERRUN_FACTOR < usual;
     }
 
-    /** The offset up to which a full tail is written: the last multiple of its size. */
+    /** The offset up to which a full tail is written: the last multiple of its step. */
     int spillEnd() {
-        return end() / usual * usual;
+        return end() / step * step;
     }
 
     /** Adds a record that was written after the others. */
