@@ -16,7 +16,7 @@ class CompilerHintsTest {
 
     static Stream<String> hintsOnOurCode() throws IOException {
         return Files.readAllLines(Path.of("src/jvm/compiler-hints")).stream()
-                .filter(line -> line.startsWith("dontinline dev.natsbroker."))
+                .filter(line -> line.contains("inline dev.natsbroker."))
                 .map(line -> line.substring(line.indexOf(' ') + 1));
     }
 

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.unix.IovArray;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,12 @@ public final class Chunk {
 
     /** Appends {@code count} bytes; the capacity must suffice. */
     public void put(byte[] source, int offset, int count) {
-        view.put(length, source, offset, count);
+        // The narrower type has one implementation, so the compiler inlines the copy whatever its profile says.
+        if (view instanceof MappedByteBuffer direct) {
+            direct.put(length, source, offset, count);
+        } else {
+            view.put(length, source, offset, count);
+        }
         length += count;
     }
 
