@@ -177,6 +177,8 @@ class LauncherTest {
         assertThat(launch().output()).contains("AOTCache=").doesNotContain(sooner);
         assertThat(launch("-js").output()).contains(sooner);
         assertThat(launch("-c", file.toString()).output()).contains(sooner);
+        Files.writeString(file, "jetstream: disabled");
+        assertThat(launch("-c", file.toString()).output()).doesNotContain(sooner);
     }
 
     @Test
