@@ -10,8 +10,8 @@ final class AppendBatching {
     static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     static final int GATHER_BYTES = 1536 << 10;
 
-    /** Half the lag at which a replica is no longer shown as current. */
-    static final int GATHER_BLOCKS = 32;
+    /** Well below the lag at which a replica is no longer shown as current. */
+    static final int GATHER_BLOCKS = 24;
 
     /** The smoothing divisor of the moving average of response times. */
     private static final int SMOOTHING = 4;

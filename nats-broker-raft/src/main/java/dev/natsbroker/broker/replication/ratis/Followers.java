@@ -83,7 +83,6 @@ final class Followers {
                 appender.gather(index, bytes);
             }
         }
-
         appenders.forEach(PipelinedAppender::sendIfDue);
     }
 

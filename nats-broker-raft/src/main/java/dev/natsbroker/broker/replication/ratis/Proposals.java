@@ -21,7 +21,6 @@ final class Proposals {
     private final RatisServer ratis;
     private final LogStore store;
     private final Events events;
-
     private final Queue<Proposal> waiting = new ArrayDeque<>();
     private long writes;
 

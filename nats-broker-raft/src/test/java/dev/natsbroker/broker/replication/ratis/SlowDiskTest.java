@@ -74,7 +74,13 @@ class SlowDiskTest {
                 () -> group.members.stream()
                         .allMatch(member -> member.log.status().stored().last().index() > before));
         group.await("the leader's write", () -> leader.log.status().stored().bytes() > bytes);
+        long since = System.nanoTime();
+        group.await("later replies to heartbeats", () -> {
+            long passed = System.nanoTime() - since;
+            return leader.log.status().followers().stream().allMatch(follower -> follower.silentNanos() < passed);
+        });
 
+        assertThat(leader.log.status().followers()).hasSize(2);
         assertThat(second).isNotDone();
         diskAnswers.complete(null);
         group.await("the commit", second::isDone);
