@@ -62,9 +62,9 @@ class PostponedWriteTest {
     @Test
     void shouldWriteInSmallerStepsBesideSmallCommits() throws IOException {
         rig.log.smallCommits = true;
-        append(5, 100);
+        append(4, 100);
         tails.writePostponed();
-        append(1, 100);
+        append(2, 100);
 
         tails.writePostponed();
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the newest segment: buffers records in the tail, writes the tail when it is full, seals the segment and starts the next. Deletions are
  * buffered, too, and written as one record after the messages. Owned by the stream's lane.
  *
- * <p>A full tail is written up to a multiple of its size in the file: a write that begins and ends within pages costs a quarter more.
+ * <p>A full tail is written up to a multiple of its step in the file: a write that begins and ends within pages costs a quarter more.
  *
  * <p>On a full disk the tail stays in memory, and appends are rejected until it is written. Any other failure is final.
  */
@@ -425,7 +425,6 @@ public final class SegmentWriter {
         if (newest == null) {
             return;
         }
-
         byte[] written = tail.buffer;
         int at = tail.crossing;
         int kept = tail.length - at;
@@ -434,7 +433,7 @@ public final class SegmentWriter {
         } catch (DiskFullException e) {
             throw noSpace(e);
         }
-        tail.useSmallSteps(isLogAwaited() && context.log().hasSmallCommits());
+        tail.useSmallSteps(isLogAwaited() && context.log().hasSmallCommits(), newest.written);
         tail.startAt(tail.offset + at, newest.written);
         System.arraycopy(written, at, tail.buffer, 0, kept);
         tail.appended(kept);

@@ -12,8 +12,8 @@ public final class Tail {
     /** A tail whose write is postponed grows to this multiple of its usual size. */
     private static final int OVERRUN_FACTOR = 3;
 
-    /** This part of the usual size is written in less time than a sync of the log takes. */
-    private static final int SMALL_STEP_PART = 4;
+    /** This part of the usual size is written in about the time that a sync of the log takes. */
+    private static final int SMALL_STEP_PART = 2;
 
     private final int usual;
 
@@ -59,9 +59,10 @@ public final class Tail {
         spillAt = written - written % step + step;
     }
 
-    /** Chooses the size of the following writes; to be called just before {@link #startAt}. */
-    void useSmallSteps(boolean areSmall) {
-        step = areSmall ? usual / SMALL_STEP_PART : usual;
+    /** Chooses the size of the following writes, once the tail is {@code written} up to an offset. What is left of it never fills a step. */
+    void useSmallSteps(boolean areWanted, int written) {
+        int small = usual / SMALL_STEP_PART;
+        step = areWanted && end() - written < small ? small : usual;
     }
 
     boolean isFull() {
