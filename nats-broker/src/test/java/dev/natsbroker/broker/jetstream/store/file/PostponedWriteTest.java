@@ -63,6 +63,7 @@ class PostponedWriteTest {
     void shouldWriteInSmallerStepsBesideSmallCommits() throws IOException {
         rig.log.smallCommits = true;
         append(4, 100);
+        append(1, 10);
         tails.writePostponed();
         append(2, 100);
 
