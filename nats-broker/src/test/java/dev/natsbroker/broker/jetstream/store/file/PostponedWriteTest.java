@@ -66,6 +66,7 @@ class PostponedWriteTest {
         append(1, 10);
         tails.writePostponed();
         append(2, 100);
+        append(1, 10);
 
         tails.writePostponed();
 
