@@ -61,11 +61,13 @@ final class EngineProperties {
                     "only changes are published; each names its transaction as source.txId"));
 
     private final String source;
+    private final boolean hasDefaultPublication;
     private final Map<String, String> values = new TreeMap<>(DEFAULTS);
 
     /** @throws IllegalArgumentException if the source could not run, or not without losses */
     EngineProperties(String source, Map<String, String> given) {
         this.source = source;
+        this.hasDefaultPublication = !given.containsKey("publication.autocreate.mode");
         requireConnector(given.get("connector.class"));
         RULES.forEach(rule -> check(rule, given));
         values.put("name", source);
@@ -133,6 +135,11 @@ final class EngineProperties {
 
     boolean isPostgres() {
         return get("connector.class").equals(POSTGRESQL);
+    }
+
+    /** Whether the source creates the publication, and not Debezium. */
+    boolean hasDefaultPublication() {
+        return hasDefaultPublication;
     }
 
     Duration heartbeatInterval() {

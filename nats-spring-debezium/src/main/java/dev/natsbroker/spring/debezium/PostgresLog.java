@@ -211,14 +211,11 @@ final class PostgresLog implements ChangeLog {
                             + "', more than the " + slotSizeMax.toBytes()
                             + " of max-slot-size: the source is behind or has stopped, or a transaction has been open for long");
         }
-        database.flaws().forEach((flaw, columns) -> problems.add(flaw.describe(columns)));
+        problems.addAll(database.catalog().problems());
         if (state != null) {
             ChangeLog.requireOrigin(source, originOf(facts), state.position());
             if (writesHeartbeats && !facts.isStandby()) {
                 silence(Duration.between(state.advanced(), now)).ifPresent(problems::add);
-            }
-            if (!state.position().offsets().isEmpty()) {
-                unpublishedTables().ifPresent(problems::add);
             }
         }
         return new Inspection(retained, problems.isEmpty() ? null : String.join(". ", problems));
@@ -229,16 +226,6 @@ final class PostgresLog implements ChangeLog {
                 ? Optional.empty()
                 : Optional.of("No instance has got a change or a heartbeat from the database for " + silence.toSeconds()
                         + " s; see the log of the instance that runs the source");
-    }
-
-    private Optional<String> unpublishedTables() {
-        List<String> tables = database.unpublishedTables();
-        return tables.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "The changes of " + tables + " are missed, because the publication '"
-                                + database.publicationName()
-                                + "' lacks them; add them to it, or leave them out with table.include.list. A partitioned table needs publish_via_partition_root, and its partitions left out");
     }
 
     private static String text(long lsn) {

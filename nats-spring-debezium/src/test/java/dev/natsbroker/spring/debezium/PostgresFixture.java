@@ -14,9 +14,11 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +38,9 @@ abstract class PostgresFixture {
     /** The URL of another server with JetStream, such as nats-server, to ask in place of the broker. */
     private static final String OTHER_SERVER = System.getProperty("natsbroker.test.server");
 
+    /** The folder with the programs of another PostgreSQL than the installed one. */
+    private static final String OTHER_POSTGRES = System.getProperty("natsbroker.test.postgres");
+
     private static final AtomicInteger TESTS = new AtomicInteger();
 
     static Postgres postgres;
@@ -49,9 +54,11 @@ abstract class PostgresFixture {
 
     @BeforeAll
     static void startPostgres() throws Exception {
-        assumeTrue(Postgres.installed().isPresent(), "PostgreSQL is not installed");
-        postgres = new Postgres(
-                Postgres.installed().orElseThrow(), "wal_level = logical", "max_replication_slots = 50", "fsync = off");
+        Optional<Path> program =
+                OTHER_POSTGRES == null ? Postgres.installed() : Optional.of(Path.of(OTHER_POSTGRES, "postgres"));
+        assumeTrue(program.isPresent(), "PostgreSQL is not installed");
+        postgres =
+                new Postgres(program.orElseThrow(), "wal_level = logical", "max_replication_slots = 50", "fsync = off");
         postgres.start();
     }
 

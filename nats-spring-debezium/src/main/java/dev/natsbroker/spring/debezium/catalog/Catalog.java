@@ -1,0 +1,66 @@
+package dev.natsbroker.spring.debezium.catalog;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The tables of a database at one moment, as a source sees them.
+ *
+ * @param tables the captured ones by id, without Debezium's signal table, and without the partitions of a captured table
+ * @param otherTables the ids of all others
+ * @param newestOid the highest oid of any table
+ * @param problems what is not known to work, each with its remedy
+ */
+public record Catalog(
+        Map<String, CapturedTable> tables,
+        Set<String> otherTables,
+        long newestOid,
+        boolean publishesAllTables,
+        List<String> problems) {
+    /** Blocks, but waits for no lock on a table. */
+    public static Catalog read(Connections connections, Selection selection) {
+        Schema schema = CatalogReader.read(connections, selection);
+        PublicationChecks publication = new PublicationChecks(schema, selection);
+        Map<String, CapturedTable> tables = new TreeMap<>();
+        List<String> problems = new ArrayList<>(selection.unmatchedEntries(schema));
+        problems.addAll(publication.problems());
+        for (Table table : selection.capturedIn(schema)) {
+            tables.put(table.id(), describe(table, schema, selection, publication.sendsAllOf(table)));
+            problems.addAll(new TableChecks(table, schema, selection).problems());
+            problems.addAll(new KeyChecks(table, schema, selection).problems());
+        }
+        return new Catalog(
+                tables,
+                schema.tables().stream()
+                        .map(Table::id)
+                        .filter(id -> !tables.containsKey(id))
+                        .collect(Collectors.toSet()),
+                schema.tables().stream().mapToLong(Table::oid).max().orElse(0),
+                !selection.usesPublication()
+                        || schema.publication()
+                                .filter(Publication::hasAllTables)
+                                .isPresent(),
+                problems);
+    }
+
+    private static CapturedTable describe(Table table, Schema schema, Selection selection, boolean isPublished) {
+        return new CapturedTable(
+                table.schema(),
+                table.name(),
+                table.oid(),
+                Fingerprints.ofDefinition(table, schema),
+                Fingerprints.ofPublication(table, schema),
+                Fingerprints.ofSelection(table, selection),
+                !selection.keyOf(table).isEmpty(),
+                table.indexes().stream()
+                        .filter(UniqueIndex::coversAllRows)
+                        .findFirst()
+                        .map(UniqueIndex::columns)
+                        .orElse(List.of()),
+                isPublished);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.natsbroker.spring.debezium.catalog;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** The hashes of a {@link CapturedTable}. They are saved: a release that computes them in another way makes each source compare all its tables once. */
+final class Fingerprints {
+    private static final int BYTES = 6;
+
+    private Fingerprints() {}
+
+    static String ofDefinition(Table table, Schema schema) {
+        List<Object> parts = new ArrayList<>(List.of(table.id()));
+        table.columns().forEach(column -> parts.add(column.version()));
+        table.keyIndex().ifPresent(index -> parts.add(index.version()));
+        schema.childrenOf(table).forEach(child -> parts.add(child.version()));
+        schema.withPartitions(table).forEach(each -> parts.addAll(storageOf(each)));
+        if (table.isPartitioned()) {
+            // A partition that was created and dropped again leaves no other trace.
+            parts.add(schema.server().removedPartitions());
+        }
+        return hash(parts);
+    }
+
+    private static List<Object> storageOf(Table table) {
+        List<Object> parts = new ArrayList<>(List.of(table.version()));
+        // The truncation of a partition is not sent. Without TOAST, only its file shows that a table was unlogged.
+        if (table.isPartition() || (!table.hasToast() && table.keyIndex().isPresent())) {
+            parts.add(table.file());
+        }
+        table.indexes().stream()
+                .filter(index -> index.isReplicaIdentity() || (index.identifiesRows() && index.wasAltered()))
+                .forEach(index -> parts.add(index.version()));
+        return parts;
+    }
+
+    static String ofPublication(Table table, Schema schema) {
+        List<Object> parts = new ArrayList<>();
+        schema.publication().ifPresent(publication -> {
+            parts.add(publication.version());
+            schema.withAncestors(table).forEach(each -> {
+                Optional.ofNullable(publication.entries().get(each.oid())).ifPresent(entry -> parts.add(entry.oid()));
+                Optional.ofNullable(publication.schemas().get(each.schema())).ifPresent(parts::add);
+            });
+        });
+        return hash(parts);
+    }
+
+    static String ofSelection(Table table, Selection selection) {
+        return hash(List.of(
+                selection.keyOf(table).stream().map(Column::name).toList(),
+                selection.columnsOf(table).stream().map(Column::name).toList()));
+    }
+
+    private static String hash(List<?> parts) {
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256").digest(parts.toString().getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest, 0, BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java platform has SHA-256", e);
+        }
+    }
+}
