@@ -2,14 +2,20 @@ package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.debezium.Position.Offset;
 import io.debezium.engine.StopEngineException;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** Stores the records of one run of an engine, and saves the position behind them. Used by the engine's thread. */
+/** Stores the records of one run of an engine, and saves the position behind them. Used by the engine's thread, and by a resync that holds it. */
 final class Capture implements Engine.Handler {
     /** The source for which it runs. */
     interface Owner {
@@ -22,6 +28,23 @@ final class Capture implements Engine.Handler {
         void saved(int messages);
     }
 
+    /** Sees each batch before and after it is stored. */
+    interface Gate {
+        Gate OPEN = new Gate() {};
+
+        /** The messages that must not be published. It is asked again before each attempt. */
+        default Set<ChangeMessage> withheld(Map<ChangeMessage, SourceRecord> batch) {
+            return Set.of();
+        }
+
+        /** Called when the position behind the last record is saved. */
+        default void stored(Map<ChangeMessage, SourceRecord> batch, SourceRecord last) {}
+    }
+
+    /** Fair, so that a busy engine and a resync take turns. */
+    private final Lock turn = new ReentrantLock(true);
+
+    private final Gate gate;
     private final ChangeLog log;
     private final Checkpoint checkpoint;
     private final ChangeMessages messages;
@@ -31,7 +54,14 @@ final class Capture implements Engine.Handler {
     /** Whether the engine still sends again what the saved position covers. */
     private boolean isRepeating = true;
 
-    Capture(ChangeLog log, Checkpoint checkpoint, ChangeMessages messages, ChangePublisher publisher, Owner owner) {
+    Capture(
+            ChangeLog log,
+            Checkpoint checkpoint,
+            ChangeMessages messages,
+            ChangePublisher publisher,
+            Gate gate,
+            Owner owner) {
+        this.gate = gate;
         this.log = log;
         this.checkpoint = checkpoint;
         this.messages = messages;
@@ -42,7 +72,12 @@ final class Capture implements Engine.Handler {
     @Override
     public void handle(List<SourceRecord> records) {
         for (int from = 0; from < records.size(); from += ChangePublisher.BATCH_MAX) {
-            handleBatch(records.subList(from, Math.min(records.size(), from + ChangePublisher.BATCH_MAX)));
+            turn.lock();
+            try {
+                handleBatch(records.subList(from, Math.min(records.size(), from + ChangePublisher.BATCH_MAX)));
+            } finally {
+                turn.unlock();
+            }
         }
     }
 
@@ -51,22 +86,48 @@ final class Capture implements Engine.Handler {
         return log.offsetOf(record) != null;
     }
 
+    /** Runs the work between two batches. Returns false if the current one does not end in time. */
+    boolean tryHold(Duration wait, Runnable work) throws InterruptedException {
+        if (!turn.tryLock(wait.toMillis(), TimeUnit.MILLISECONDS)) {
+            return false;
+        }
+        try {
+            work.run();
+            return true;
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    /** Stores messages that are not from the log, while it is held. */
+    void storeBeside(List<ChangeMessage> batch) {
+        if (!owner.isWanted()) {
+            throw new CancellationException();
+        }
+        checkpoint.advance(checkpoint.state().position(), publisher.publish(new LinkedHashSet<>(batch)), null);
+        owner.saved(batch.size());
+    }
+
+    String epoch() {
+        return checkpoint.state().position().epoch();
+    }
+
     private void handleBatch(List<SourceRecord> records) {
         Position position = checkpoint.state().position();
-        List<ChangeMessage> batch = new ArrayList<>();
+        Map<ChangeMessage, SourceRecord> batch = new LinkedHashMap<>();
         for (SourceRecord record : records) {
             Position restart = log.restartAt(position, record);
             if (restart != null) {
-                store(batch, restart);
+                store(batch, restart, record);
                 throw new StopEngineException("The source goes on with a new engine");
             }
             position = add(record, position, batch);
         }
-        store(batch, position);
+        store(batch, position, records.get(records.size() - 1));
     }
 
     /** Returns the position behind the record. */
-    private Position add(SourceRecord record, Position before, List<ChangeMessage> batch) {
+    private Position add(SourceRecord record, Position before, Map<ChangeMessage, SourceRecord> batch) {
         ChangeMessage message = messages.of(record);
         LogPlace place = message == null ? null : message.place();
         if (place != null) {
@@ -76,7 +137,7 @@ final class Capture implements Engine.Handler {
             }
         }
         if (message != null) {
-            batch.add(message);
+            batch.put(message, record);
         }
         Offset offset = log.offsetOf(record);
         Position after = offset == null ? before : before.with(offset);
@@ -84,15 +145,21 @@ final class Capture implements Engine.Handler {
     }
 
     /** What fails is repeated here: a new engine would begin a snapshot again. */
-    private void store(List<ChangeMessage> batch, Position position) {
-        Set<ChangeMessage> unstored = new LinkedHashSet<>(batch);
+    private void store(Map<ChangeMessage, SourceRecord> batch, Position position, SourceRecord last) {
+        Set<ChangeMessage> unstored = new LinkedHashSet<>(batch.keySet());
         while (owner.isWanted()) {
             try {
+                batch.keySet().removeAll(gate.withheld(batch));
+                unstored.retainAll(batch.keySet());
                 Map<String, Long> streamEnds = publisher.publish(unstored);
                 checkpoint.advance(
                         position,
                         streamEnds,
-                        batch.isEmpty() ? null : batch.get(batch.size() - 1).time());
+                        batch.keySet().stream()
+                                .map(ChangeMessage::time)
+                                .max(Comparator.naturalOrder())
+                                .orElse(null));
+                gate.stored(batch, last);
                 owner.saved(batch.size());
                 return;
             } catch (LostPositionException e) {

@@ -18,6 +18,19 @@ record ChangeMessage(
         byte[] payload,
         @Nullable LogPlace place,
         Instant time) {
+    /** One that only stands for a subject, to look that up. */
+    static ChangeMessage on(String subject) {
+        int dot = subject.lastIndexOf('.');
+        String key = subject.substring(dot + 1);
+        return new ChangeMessage(
+                subject.substring(0, dot),
+                key,
+                key.equals(Tokens.ALL_ROWS) ? Envelopes.TRUNCATE : null,
+                new byte[0],
+                null,
+                Instant.EPOCH);
+    }
+
     String subject() {
         return table + "." + key;
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.debezium.resync.StoredRow;
+import io.debezium.relational.TableSchema;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
@@ -11,8 +13,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
-/** Turns the records of one run of an engine into messages, in their order. Used by the engine's thread. */
+/** Turns the records of one run of an engine into messages, in their order. Used by one thread. */
 final class ChangeMessages {
     private final JsonConverter json = new JsonConverter();
     private final Map<List<String>, String> tables = new HashMap<>();
@@ -45,6 +48,43 @@ final class ChangeMessages {
                 ? Instant.ofEpochMilli(millis)
                 : clock.instant();
         return new ChangeMessage(tableOf(record), keyOf(record, operation), operation, payload, placeOf(record), time);
+    }
+
+    /**
+     * The message that removes a row which its table no longer has. Rows without a key can only go all at once.
+     *
+     * @param table null if it is gone
+     */
+    ChangeMessage removalOf(ChangeMessage subject, StoredRow row, @Nullable TableSchema table) {
+        Instant now = clock.instant();
+        if (subject.lacksKey()) {
+            return new ChangeMessage(
+                    subject.table(),
+                    Tokens.ALL_ROWS,
+                    Envelopes.TRUNCATE,
+                    StateStore.JSON.writeValueAsBytes(row.truncation(now)),
+                    null,
+                    now);
+        }
+        List<JsonNode> key = Arrays.stream(subject.key().split(",", -1))
+                .flatMap(token -> row.envelope()
+                        .path("after")
+                        .valueStream()
+                        .filter(value -> Tokens.of(value.asString("")).equals(token))
+                        .limit(1))
+                .toList();
+        return new ChangeMessage(
+                subject.table(),
+                subject.key(),
+                Envelopes.DELETE,
+                StateStore.JSON.writeValueAsBytes(row.deletion(now, table, key)),
+                null,
+                now);
+    }
+
+    /** The subject of a table such as {@code public.orders} without its last token, unless a transform changes it. */
+    String usualSubjectsOf(String topicPrefix, String table) {
+        return join(Stream.concat(Arrays.stream(topicPrefix.split("\\.", -1)), Arrays.stream(table.split("\\.", 2))));
     }
 
     private @Nullable LogPlace placeOf(SourceRecord record) {
@@ -82,6 +122,10 @@ final class ChangeMessages {
         Stream<String> tokens = topic.equals(usual)
                 ? Stream.concat(Arrays.stream(topicPrefix.split("\\.", -1)), Stream.of(schema, table))
                 : Arrays.stream(topic.split("\\.", -1));
+        return join(tokens);
+    }
+
+    private String join(Stream<String> tokens) {
         return subjectPrefix + "." + tokens.map(Tokens::of).collect(Collectors.joining("."));
     }
 }

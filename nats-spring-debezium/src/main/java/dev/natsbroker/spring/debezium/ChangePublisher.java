@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the messages of one run of an engine, once each and in the order of each subject. Used by the engine's thread; calls block.
+ * Stores the messages of one run of an engine, once each and in the order of each subject. Used by one thread at a time; calls block.
  *
  * <p>After a start or a failure, up to one batch may be stored already. Message ids recognize it only within the stream's duplicate window, so each of
  * these changes is first compared with the last message on its subject.

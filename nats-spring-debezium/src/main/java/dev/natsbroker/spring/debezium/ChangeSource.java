@@ -2,6 +2,7 @@ package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.debezium.SourceRunner.Role;
 import dev.natsbroker.spring.debezium.SourceWatch.Report;
+import dev.natsbroker.spring.debezium.resync.TableStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +20,6 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 /** One source in one instance of an application: its runner and its watch. It can be started again after a stop. Thread-safe. */
 final class ChangeSource {
     private static final Logger log = LoggerFactory.getLogger(ChangeSource.class);
-    private static final Duration WATCH_PERIOD_MAX = Duration.ofSeconds(10);
 
     private record Started(SourceRunner runner, ScheduledExecutorService watching) {}
 
@@ -38,15 +38,17 @@ final class ChangeSource {
         CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-source-" + source.name() + "-watch-");
         threads.setDaemon(true);
         ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor(threads);
-        watching.scheduleWithFixedDelay(watch::look, 0, watchPeriod().toMillis(), TimeUnit.MILLISECONDS);
+        watching.scheduleWithFixedDelay(watch::look, 0, source.watchPeriod().toMillis(), TimeUnit.MILLISECONDS);
         SourceRunner runner = new SourceRunner(source, published, () -> lookNow(watching));
         started = new Started(runner, watching);
         runner.start();
     }
 
-    private Duration watchPeriod() {
-        Duration heartbeat = source.engine().heartbeatInterval();
-        return heartbeat.isZero() || heartbeat.compareTo(WATCH_PERIOD_MAX) > 0 ? WATCH_PERIOD_MAX : heartbeat;
+    void lookNow() {
+        Started running = started;
+        if (running != null) {
+            lookNow(running.watching());
+        }
     }
 
     private void lookNow(ScheduledExecutorService watching) {
@@ -75,6 +77,14 @@ final class ChangeSource {
 
     String name() {
         return source.name();
+    }
+
+    boolean hasTables() {
+        return source.engine().isPostgres();
+    }
+
+    TableStore tables() {
+        return source.store().tables();
     }
 
     Role role() {

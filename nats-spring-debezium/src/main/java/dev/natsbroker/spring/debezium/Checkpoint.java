@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A source's saved state, for the instance that runs the source. Used by one thread at a time; calls block. */
+/** A source's saved state, for the instance that runs the source. Changed by one thread at a time; calls block. */
 final class Checkpoint {
     /** A problem is also over after this time without a failure, since the position of an idle database may not advance. */
     private static final Duration RECOVERY = Duration.ofSeconds(20);
@@ -19,9 +19,9 @@ final class Checkpoint {
     private final StateStore store;
     private final Clock clock;
     private final String writer = UUID.randomUUID().toString();
-    private Stored stored;
+    private volatile Stored stored;
     private Instant lastFailure;
-    private boolean isClaimed = true;
+    private volatile boolean isClaimed = true;
 
     /** Writes the state once, so that the instance that ran the source before can no longer advance it. */
     Checkpoint(StateStore store, ChangeLog log, Clock clock) {
@@ -36,9 +36,7 @@ final class Checkpoint {
         }
         SourceState old = found.state();
         log.requireOwn(old.position());
-        if (old.isLost()) {
-            throw new LostPositionException(String.valueOf(old.problem()));
-        }
+
         this.stored = store.replace(
                 found,
                 new SourceState(
@@ -48,7 +46,7 @@ final class Checkpoint {
                         old.advanced(),
                         old.lastChange(),
                         old.problem(),
-                        false));
+                        old.isLost()));
     }
 
     SourceState state() {

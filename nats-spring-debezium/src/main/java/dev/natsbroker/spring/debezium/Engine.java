@@ -36,6 +36,12 @@ final class Engine {
         boolean isCheckpoint(SourceRecord record);
     }
 
+    /** Works beside the engine, on the thread that waits for it. */
+    interface Companion {
+        /** Returns whether it has more to do at once. It must return soon once the engine no longer runs. */
+        boolean work(BooleanSupplier isRunning);
+    }
+
     private final String source;
     private final Handler handler;
     private final DebeziumEngine<RecordChangeEvent<SourceRecord>> engine;
@@ -62,11 +68,13 @@ final class Engine {
      *
      * @throws NatsException if it has failed
      */
-    void runWhile(BooleanSupplier isWanted) throws InterruptedException {
+    void runWhile(BooleanSupplier isWanted, Companion companion) throws InterruptedException {
         new CustomizableThreadFactory("nats-source-" + source + "-engine-")
                 .newThread(this::run)
                 .start();
-        while (!ended.await(CHECK_PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
+        boolean isBusy = false;
+        while (!ended.await(isBusy ? 0 : CHECK_PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
+            isBusy = isWanted.getAsBoolean() && companion.work(() -> ended.getCount() > 0 && isWanted.getAsBoolean());
             if (!isWanted.getAsBoolean()) {
                 tryClose();
             }

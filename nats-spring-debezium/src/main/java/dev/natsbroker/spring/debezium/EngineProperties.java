@@ -142,6 +142,18 @@ final class EngineProperties {
         return hasDefaultPublication;
     }
 
+    /** Whether the application has chosen not to publish the operation with this letter. */
+    boolean skips(String operation) {
+        return List.of(get("skipped.operations").trim().split("\\s*,\\s*", -1)).contains(operation);
+    }
+
+    /** False if the application has chosen to leave existing rows out of the stream. */
+    boolean snapshotsAllRows() {
+        return !get("snapshot.mode").trim().equalsIgnoreCase("no_data")
+                && get("snapshot.include.collection.list").isBlank()
+                && get("snapshot.select.statement.overrides").isBlank();
+    }
+
     Duration heartbeatInterval() {
         return Duration.ofMillis(Long.parseLong(get("heartbeat.interval.ms")));
     }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the records of Debezium's connectors. */
 final class Envelopes {
     static final String READ = "r";
+    static final String CREATE = "c";
+    static final String UPDATE = "u";
     static final String DELETE = "d";
     static final String TRUNCATE = "t";
     static final String MESSAGE = "m";
@@ -35,6 +37,23 @@ final class Envelopes {
     /** A member of the envelope's {@code source}; null if it has none. */
     static @Nullable Object origin(SourceRecord record, String name) {
         return member(member(record.value(), "source"), name);
+    }
+
+    /** Such as {@code public.orders}; null if the record is no change of a table. */
+    static @Nullable String tableOf(SourceRecord record) {
+        return !MESSAGE.equals(operationOf(record)) && origin(record, "table") instanceof String table
+                ? origin(record, "schema") + "." + table
+                : null;
+    }
+
+    /** Whether it stands for a row that could not be decoded. */
+    static boolean lacksRow(SourceRecord record) {
+        String operation = operationOf(record);
+        String row = DELETE.equals(operation) ? "before" : "after";
+        return !TRUNCATE.equals(operation)
+                && record.value() instanceof Struct envelope
+                && envelope.schema().field(row) != null
+                && envelope.getWithoutDefault(row) == null;
     }
 
     private static @Nullable Object member(@Nullable Object value, String name) {

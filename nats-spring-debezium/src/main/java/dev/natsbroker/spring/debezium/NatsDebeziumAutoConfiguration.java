@@ -7,6 +7,7 @@ import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.lock.NatsLockRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -18,7 +19,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Auto-configuration for the sources below {@code nats.sources}, with their health and meters.
+ * Auto-configuration for the sources below {@code nats.sources}, with their health, meters and actuator endpoint.
  *
  * @since 0.5.0
  */
@@ -45,6 +46,16 @@ public final class NatsDebeziumAutoConfiguration {
         @ConditionalOnMissingBean(name = "natsSourcesHealthIndicator")
         HealthIndicator natsSourcesHealthIndicator(ChangeSources sources) {
             return new SourcesHealthIndicator(sources);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+    static class SourcesActuator {
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        SourcesEndpoint natsSourcesEndpoint(ChangeSources sources) {
+            return new SourcesEndpoint(sources);
         }
     }
 

@@ -119,6 +119,38 @@ final class PostgresDatabase {
                 slot);
     }
 
+    /** Unlike the end of the written log, it is also behind the commits that have not waited for the disk. */
+    long insertPosition() {
+        return query(
+                "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END - '0/0'",
+                row -> {
+                    row.next();
+                    return row.getLong(1);
+                });
+    }
+
+    /** Creates the slot, unless there is one that is valid. That waits for all open transactions. */
+    void provideSlot(String plugin, boolean wantsFailover) {
+        Slot slot = facts().slot();
+        if (slot != null && !slot.isInvalid()) {
+            return;
+        }
+        if (slot != null) {
+            query("SELECT pg_drop_replication_slot(?::name)", ResultSet::next, slotName());
+        }
+        boolean hasFailover = wantsFailover
+                && query(
+                        "SELECT WHERE current_setting('server_version_num')::int >= 170000 AND NOT pg_is_in_recovery()",
+                        ResultSet::next);
+        queryWithin(
+                LOG_TIMEOUT,
+                "SELECT pg_create_logical_replication_slot(?::name, ?::name"
+                        + (hasFailover ? ", failover => true)" : ")"),
+                ResultSet::next,
+                slotName(),
+                plugin);
+    }
+
     Catalog catalog() {
         return Catalog.read(connections, selection);
     }

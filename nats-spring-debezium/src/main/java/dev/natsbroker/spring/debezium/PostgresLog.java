@@ -4,6 +4,11 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.debezium.Position.Offset;
 import dev.natsbroker.spring.debezium.PostgresDatabase.Facts;
 import dev.natsbroker.spring.debezium.PostgresDatabase.Slot;
+import dev.natsbroker.spring.debezium.catalog.Catalog;
+import dev.natsbroker.spring.debezium.resync.Markers;
+import dev.natsbroker.spring.debezium.resync.TableStore;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,6 +22,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -30,6 +36,8 @@ final class PostgresLog implements ChangeLog {
     private static final Logger log = LoggerFactory.getLogger(PostgresLog.class);
     private static final Duration SILENCE_MIN = Duration.ofMinutes(1);
 
+    private static final String UNDEFINED_OBJECT = "42704";
+
     // The members of the connector's offsets.
     private static final String LSN = "lsn";
     private static final String COMMIT = "lsn_commit";
@@ -41,6 +49,8 @@ final class PostgresLog implements ChangeLog {
 
     private final String source;
     private final String subjects;
+    private final EngineProperties engine;
+    private final TableStore tables;
     private final PostgresDatabase database;
     private final DataSize slotSizeMax;
     private final Duration silenceMax;
@@ -48,7 +58,9 @@ final class PostgresLog implements ChangeLog {
     /** Whether the position moves also while the tables are idle. */
     private final boolean writesHeartbeats;
 
-    PostgresLog(String source, String subjects, EngineProperties engine, DataSize slotSizeMax) {
+    PostgresLog(String source, String subjects, EngineProperties engine, DataSize slotSizeMax, TableStore tables) {
+        this.engine = engine;
+        this.tables = tables;
         this.source = source;
         this.subjects = subjects;
         this.database = new PostgresDatabase(source, engine);
@@ -128,8 +140,7 @@ final class PostgresLog implements ChangeLog {
     }
 
     private NatsException restored(String evidence) {
-        return new LostPositionException(
-                evidence + ": the database was restored. " + StateStore.howToStartOver(source));
+        return new LostPositionException(evidence + ": the database was restored. " + StateStore.howToGoOn(source));
     }
 
     private Slot slotOf(Facts facts) {
@@ -146,7 +157,52 @@ final class PostgresLog implements ChangeLog {
     }
 
     private NatsException lost(String what) {
-        return new NatsException(what + ". " + StateStore.howToStartOver(source));
+        return new LostPositionException(what + ". " + StateStore.howToGoOn(source), false);
+    }
+
+    /** A position at the end of the log, in a new epoch. Creates the slot if that is gone. */
+    Position end() {
+        database.maintainPublication();
+        database.provideSlot(engine.get("plugin.name"), Boolean.parseBoolean(engine.get("slot.failover")));
+        Facts facts = database.facts();
+        return beginning()
+                .with(offsetAt(
+                        Map.of("server", engine.get("topic.prefix")),
+                        Math.max(facts.end(), slotOf(facts).confirmed()),
+                        Map.of()));
+    }
+
+    /** Before PostgreSQL 18, a slot never gets past a change that was made while its publication did not exist. */
+    boolean isWithoutPublication(NatsException failure) {
+        return NestedExceptionUtils.getMostSpecificCause(failure) instanceof SQLException cause
+                && UNDEFINED_OBJECT.equals(cause.getSQLState())
+                && String.valueOf(cause.getMessage()).contains("pgoutput")
+                && String.valueOf(cause.getMessage()).contains(database.publicationName());
+    }
+
+    Catalog catalog() {
+        return database.catalog();
+    }
+
+    void maintainPublication() {
+        database.maintainPublication();
+    }
+
+    /** An LSN behind all that is committed. A marker follows it, if the database lets the source write one. */
+    long markEnd() {
+        long end = database.insertPosition();
+        try {
+            database.query(Markers.STATEMENT, ResultSet::next);
+        } catch (NatsException e) {
+            log.debug("Source '{}' cannot write a marker, and waits for the next change", source, e);
+        }
+        return end;
+    }
+
+    /** Transactions come in the order of their commits, so all that were committed before this LSN have come before the record. */
+    static long reachedBy(SourceRecord record) {
+        Map<String, ?> offset = record.sourceOffset();
+        return isStreamed(offset) ? Math.max(number(offset, LSN), number(offset, COMMIT)) : 0;
     }
 
     /** The first record after the first snapshot. The slot has all changes since the first attempt at that snapshot. */
@@ -211,8 +267,11 @@ final class PostgresLog implements ChangeLog {
                             + "', more than the " + slotSizeMax.toBytes()
                             + " of max-slot-size: the source is behind or has stopped, or a transaction has been open for long");
         }
-        problems.addAll(database.catalog().problems());
+        Catalog catalog = database.catalog();
+        problems.addAll(catalog.problems());
         if (state != null) {
+            problems.addAll(
+                    tables.read().problems(source, catalog, state.position().epoch()));
             ChangeLog.requireOrigin(source, originOf(facts), state.position());
             if (writesHeartbeats && !facts.isStandby()) {
                 silence(Duration.between(state.advanced(), now)).ifPresent(problems::add);

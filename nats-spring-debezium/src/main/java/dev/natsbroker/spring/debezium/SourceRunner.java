@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.debezium.resync.Markers;
 import dev.natsbroker.spring.lock.NatsLock;
 import io.debezium.engine.StopEngineException;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,7 +154,7 @@ final class SourceRunner implements Runnable {
         }
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         return failure instanceof NatsException ? String.valueOf(failure.getMessage()) : failure.toString();
     }
 
@@ -161,6 +163,9 @@ final class SourceRunner implements Runnable {
         private final NatsLock.Held held;
         private final Checkpoint checkpoint;
         private boolean hadProblem;
+
+        /** What has failed beside the engine, which has to close before it is thrown. */
+        private volatile @Nullable NatsException failureBeside;
 
         Turn(NatsLock.Held held, Checkpoint checkpoint) {
             this.held = held;
@@ -172,7 +177,11 @@ final class SourceRunner implements Runnable {
             setOwnProblem(null);
             try {
                 while (isWanted()) {
-                    runEngine();
+                    if (source.log() instanceof PostgresLog postgres) {
+                        runOrSkip(postgres);
+                    } else {
+                        runEngine(resume(Capture.Gate.OPEN), source.engine().toProperties(), any -> false);
+                    }
                 }
             } catch (RuntimeException | LinkageError e) {
                 report(e);
@@ -180,14 +189,70 @@ final class SourceRunner implements Runnable {
             }
         }
 
-        private void runEngine() throws InterruptedException {
+        private void runOrSkip(PostgresLog postgres) throws InterruptedException {
+            try {
+                runWithTables(postgres);
+            } catch (NatsException e) {
+                boolean isToldToSkip = e instanceof LostPositionException
+                        && source.store().tables().read().maySkipLog();
+                if (!isToldToSkip && !postgres.isWithoutPublication(e)) {
+                    throw e;
+                }
+                log.warn(
+                        "Source '{}' goes on at the end of the log, and resyncs all tables: {}",
+                        source.name(),
+                        e.getMessage());
+                SourceState state = checkpoint.state();
+                checkpoint.advance(postgres.end(), isToldToSkip ? Map.of() : state.streamEnds(), null);
+                failureBeside = null;
+            }
+        }
+
+        private void runWithTables(PostgresLog postgres) throws InterruptedException {
+            ChangeGate gate = new ChangeGate(
+                    source.store().tables(),
+                    postgres::catalog,
+                    !source.engine().get("transforms").isBlank());
+            Properties properties = source.engine().toProperties();
+            Markers.enable(properties);
+            Capture capture = resume(gate);
+            try (TableKeeper keeper = new TableKeeper(source, postgres, checkpoint, capture, gate, onChange)) {
+                keeper.look();
+                runEngine(capture, properties, isRunning -> work(keeper, isRunning));
+                gate.saveSamples();
+            }
+        }
+
+        private boolean work(TableKeeper keeper, BooleanSupplier isRunning) {
+            try {
+                return keeper.work(isRunning);
+            } catch (RuntimeException | Error e) {
+                failureBeside =
+                        e instanceof NatsException own ? own : new NatsException("A resync has failed: " + e, e);
+                return false;
+            }
+        }
+
+        private void runEngine(Capture capture, Properties properties, Engine.Companion companion)
+                throws InterruptedException {
+            SeededOffsetStore.seed(properties, checkpoint.state().position().offsets());
+            new Engine(source.name(), properties, capture).runWhile(this::isWanted, companion);
+            NatsException failure = failureBeside;
+            if (failure != null) {
+                throw failure;
+            }
+        }
+
+        private Capture resume(Capture.Gate gate) {
+            if (checkpoint.state().isLost()) {
+                throw new LostPositionException(
+                        String.valueOf(checkpoint.state().problem()));
+            }
             Position position = source.log().resume(checkpoint.state());
             Map<String, Long> streamEnds = checkpoint.state().streamEnds();
             checkpoint.advance(position, streamEnds, null);
-            Properties properties = source.engine().toProperties();
-            SeededOffsetStore.seed(properties, position.offsets());
             SourceSettings settings = source.settings();
-            Capture capture = new Capture(
+            return new Capture(
                     source.log(),
                     checkpoint,
                     new ChangeMessages(settings.subjectPrefix(), source.log(), source.clock()),
@@ -197,13 +262,13 @@ final class SourceRunner implements Runnable {
                             position.epoch(),
                             settings.deleteTtl(),
                             held::isHeld),
+                    gate,
                     this);
-            new Engine(source.name(), properties, capture).runWhile(this::isWanted);
         }
 
         @Override
         public boolean isWanted() {
-            return stop.getCount() > 0 && held.isHeld() && checkpoint.isClaimed();
+            return stop.getCount() > 0 && failureBeside == null && held.isHeld() && checkpoint.isClaimed();
         }
 
         @Override
@@ -221,7 +286,10 @@ final class SourceRunner implements Runnable {
             hadProblem = true;
             try {
                 if (held.isHeld() && checkpoint.isClaimed()) {
-                    checkpoint.report(describe(failure), failure instanceof LostPositionException);
+                    checkpoint.report(
+                            describe(failure),
+                            checkpoint.state().isLost()
+                                    || (failure instanceof LostPositionException lost && lost.isFinal()));
                 }
                 onChange.run();
             } catch (NatsException e) {

@@ -18,15 +18,17 @@ final class SourceWatch {
      * What the last look has shown.
      *
      * @param problems why the source is down; none if it is up
+     * @param checked when the look began; null before the first
      */
     record Report(
             List<String> problems,
             @Nullable Instant lastChange,
             @Nullable Long retainedBytes,
-            boolean isInSnapshot) {}
+            boolean isInSnapshot,
+            @Nullable Instant checked) {}
 
     private final Source source;
-    private volatile Report report = new Report(List.of(), null, null, false);
+    private volatile Report report = new Report(List.of(), null, null, false, null);
     private volatile boolean hasWarned;
 
     SourceWatch(Source source) {
@@ -39,6 +41,7 @@ final class SourceWatch {
 
     /** Blocks, and does not fail. */
     void look() {
+        Instant now = source.clock().instant();
         List<String> problems = new ArrayList<>();
         SourceState state = null;
         Long retained = null;
@@ -60,21 +63,19 @@ final class SourceWatch {
             warnOnce(e.getMessage());
         }
         report = state == null
-                ? new Report(problems, report.lastChange(), retained, false)
+                ? new Report(problems, report.lastChange(), retained, false, now)
                 : new Report(
                         problems,
                         state.lastChange(),
                         retained,
-                        state.position().offsets().isEmpty());
+                        state.position().offsets().isEmpty(),
+                        now);
     }
 
-    /** The runner notices that only at the next change. */
     private Optional<String> rewoundStream(SourceState state) {
         try {
-            return state.streamEnds().entrySet().stream()
-                    .filter(end -> TargetStreams.endsBefore(source.jetStream(), end.getKey(), end.getValue()))
-                    .findFirst()
-                    .map(end -> StreamEnds.describeLoss(source.name(), end.getKey()));
+            return TargetStreams.rewound(source.jetStream(), state.streamEnds())
+                    .map(stream -> StreamEnds.describeLoss(source.name(), stream));
         } catch (RuntimeException e) {
             log.debug("The streams of source '{}' cannot be looked at now", source.name(), e);
             return Optional.empty();

@@ -39,6 +39,7 @@ final class SourcesHealthIndicator implements HealthIndicator {
         }
         details.put("role", source.role().name().toLowerCase(Locale.ROOT).replace('_', '-'));
         details.put("snapshot", report.isInSnapshot());
+        Optional.ofNullable(report.checked()).ifPresent(time -> details.put("checked", time.toString()));
         Optional.ofNullable(report.lastChange()).ifPresent(time -> details.put("lastChange", time.toString()));
         Optional.ofNullable(report.retainedBytes()).ifPresent(bytes -> details.put("slotBytes", bytes));
         return details;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
+import dev.natsbroker.spring.debezium.resync.TableStore;
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueOperations;
@@ -31,6 +32,10 @@ final class StateStore {
         this.keyValue = keyValue;
         this.bucket = keyValue.bucket(BUCKET, byte[].class);
         this.source = source;
+    }
+
+    TableStore tables() {
+        return new TableStore(bucket, JSON, source);
     }
 
     /** Null if the source has never run. */
@@ -65,6 +70,11 @@ final class StateStore {
     /** @throws NatsException if another instance has written since */
     Stored replace(Stored old, SourceState state) {
         return new Stored(state, bucket.update(source, JSON.writeValueAsBytes(state), old.revision()));
+    }
+
+    static String howToGoOn(String source) {
+        return "To go on with a resync of all tables of a PostgreSQL, POST /actuator/natssources/" + source + ". "
+                + howToStartOver(source);
     }
 
     static String howToStartOver(String source) {

@@ -46,6 +46,6 @@ final class StreamEnds {
 
     static String describeLoss(String source, String stream) {
         return "Stream '" + stream + "' has lost changes that it had stored: it was created again, or restored. "
-                + StateStore.howToStartOver(source);
+                + StateStore.howToGoOn(source);
     }
 }

@@ -21,9 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The streams that store the messages of a source, each looked up when its table first needs it. Used by the engine's thread; calls block. */
+/** The streams that store the messages of a source, each looked up when its table first needs it. Used by one thread at a time; calls block. */
 final class TargetStreams {
 
     /** @param partitioning null for an ordinary stream */
@@ -84,21 +85,41 @@ final class TargetStreams {
         });
     }
 
-    /** False for a stream that is gone, whose tables may no longer be captured, and for one without a leader, which may answer from an old copy. */
-    static boolean endsBefore(JetStreamOperations jetStream, String stream, long sequence) {
+    /** Empty for a stream that is gone, whose tables may no longer be captured, and for one without a leader, which may answer from an old copy. */
+    static Optional<StreamInfo> infoOf(JetStreamOperations jetStream, String stream) {
         return jetStream.execute(connection -> {
             try {
                 StreamInfo info = management(connection).getStreamInfo(stream);
                 ClusterInfo cluster = info.getClusterInfo();
-                return (cluster == null || cluster.getLeader() != null)
-                        && info.getStreamState().getLastSequence() < sequence;
+                return cluster == null || cluster.getLeader() != null ? Optional.of(info) : Optional.empty();
             } catch (JetStreamApiException e) {
                 if (e.getApiErrorCode() == ErrorCodes.STREAM_NOT_FOUND) {
-                    return false;
+                    return Optional.empty();
                 }
                 throw e;
             }
         });
+    }
+
+    /** One that ends before the sequence that it has given a change. */
+    static Optional<String> rewound(JetStreamOperations jetStream, Map<String, Long> ends) {
+        return ends.entrySet().stream()
+                .filter(end -> infoOf(jetStream, end.getKey())
+                        .filter(info -> info.getStreamState().getLastSequence() < end.getValue())
+                        .isPresent())
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** The stream of its table, or all partitions of that; none if it has no stream. */
+    List<String> allStreamsOf(ChangeMessage message) {
+        Target target = findTarget(message);
+        if (target == null) {
+            return List.of();
+        }
+        return target.partitioning() == null
+                ? streamsOf(message)
+                : target.partitioning().streams();
     }
 
     /** An operator may have mended a stream. */
@@ -107,7 +128,7 @@ final class TargetStreams {
     }
 
     /** Its stream or partition, and then those that had its key before partitions were added. */
-    private List<String> streamsOf(ChangeMessage message) {
+    List<String> streamsOf(ChangeMessage message) {
         Target target = targetOf(message);
         Partitioning partitioning = target.partitioning();
         if (partitioning == null) {
@@ -127,11 +148,21 @@ final class TargetStreams {
     }
 
     private Target targetOf(ChangeMessage message) {
-        return byTable.computeIfAbsent(
-                message.table(), table -> jetStream.execute(connection -> find(connection, message)));
+        Target target = findTarget(message);
+        if (target == null) {
+            throw new NatsException(
+                    "No stream has the subjects '" + message.table() + ".*'; declare one below nats.jetstream.streams");
+        }
+        return target;
     }
 
-    private static Target find(Connection connection, ChangeMessage message) throws IOException, JetStreamApiException {
+    private @Nullable Target findTarget(ChangeMessage message) {
+        return byTable.computeIfAbsent(
+                message.table(), table -> jetStream.<@Nullable Target>execute(connection -> find(connection, message)));
+    }
+
+    private static @Nullable Target find(Connection connection, ChangeMessage message)
+            throws IOException, JetStreamApiException {
         JetStreamManagement streams = management(connection);
         List<String> names = streams.getStreamNames(message.subject());
         if (!names.isEmpty()) {
@@ -140,8 +171,7 @@ final class TargetStreams {
         List<Partitioning> partitioned = new PartitionLookup(connection, JetStreamApi.optionsOf(connection))
                 .overlapping(List.of(message.subject()));
         if (partitioned.isEmpty()) {
-            throw new NatsException(
-                    "No stream has the subjects '" + message.table() + ".*'; declare one below nats.jetstream.streams");
+            return null;
         }
         Partitioning partitioning = partitioned.get(0);
         Producers.routesOf(connection).confirm(partitioning);

@@ -16,6 +16,7 @@ import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -147,6 +148,15 @@ abstract class PostgresFixture {
         await().untilAsserted(() -> assertThat(instance.health().getStatus())
                 .as("%s", instance.details())
                 .isEqualTo(Status.UP));
+    }
+
+    /** Waits until all that is committed is stored, and the health is UP after a look that began since then. */
+    void awaitInStep(Instance instance) {
+        awaitCaughtUp();
+        Instant since = Instant.now();
+        await().until(() -> instance.details().get("checked") instanceof String time
+                && Instant.parse(time).isAfter(since));
+        awaitUp(instance);
     }
 
     void dropSlot() {

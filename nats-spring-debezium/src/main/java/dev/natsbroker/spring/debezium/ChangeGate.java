@@ -1,0 +1,202 @@
+package dev.natsbroker.spring.debezium;
+
+import dev.natsbroker.spring.debezium.catalog.CapturedTable;
+import dev.natsbroker.spring.debezium.catalog.Catalog;
+import dev.natsbroker.spring.debezium.resync.TableState;
+import dev.natsbroker.spring.debezium.resync.TableState.Sample;
+import dev.natsbroker.spring.debezium.resync.TableState.Scope;
+import dev.natsbroker.spring.debezium.resync.TableStates;
+import dev.natsbroker.spring.debezium.resync.TableStore;
+import dev.natsbroker.spring.debezium.resync.Visibility;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Withholds the changes that would be wrong, and tells a resync what the engine has published. Shared by their two threads. */
+final class ChangeGate implements Capture.Gate {
+    /** With more changes of its table during one chunk, a resync reads that chunk again. */
+    private static final int CHANGES_MAX = 100_000;
+
+    private final TableStore store;
+    private final Supplier<Catalog> database;
+    private final boolean mayRemoveKeys;
+    private final Map<String, Sample> samples = new ConcurrentHashMap<>();
+    private final Semaphore progress = new Semaphore(0);
+
+    /** The last transaction that has changed each subject of the watched table. */
+    private final Map<String, Long> changes = new HashMap<>();
+
+    private volatile @Nullable Catalog catalog;
+    private volatile TableStates states = TableStates.NONE;
+    private volatile long reached;
+    private volatile @Nullable String watched;
+    private volatile @Nullable Visibility copied;
+    private boolean hasOverflowed;
+    private boolean wasWithheld;
+
+    /** @param mayRemoveKeys whether the engine has transforms, so that a change may lack its key on purpose */
+    ChangeGate(TableStore store, Supplier<Catalog> database, boolean mayRemoveKeys) {
+        this.store = store;
+        this.database = database;
+        this.mayRemoveKeys = mayRemoveKeys;
+    }
+
+    @Override
+    public Set<ChangeMessage> withheld(Map<ChangeMessage, SourceRecord> batch) {
+        if (batch.entrySet().stream().anyMatch(each -> hasLostKey(each.getKey(), Envelopes.tableOf(each.getValue())))) {
+            catalog = database.get();
+        }
+        Set<ChangeMessage> withheld = new HashSet<>();
+        Set<String> doubted = new HashSet<>();
+        batch.forEach((message, record) -> {
+            if (isWithheld(message, record, doubted)) {
+                withheld.add(message);
+            }
+        });
+        if (!doubted.isEmpty()) {
+            states = store.update(all -> all.with(
+                    doubted,
+                    (table, state) -> state.doubted("one of its changes could not be decoded", Scope.ALL_ROWS)));
+        }
+        return withheld;
+    }
+
+    private boolean isWithheld(ChangeMessage message, SourceRecord record, Set<String> doubted) {
+        String table = Envelopes.tableOf(record);
+        if (table == null) {
+            return record.value() == null && wasWithheld; // a tombstone goes with its delete
+        }
+        wasWithheld = Envelopes.lacksRow(record) || hasLostKey(message, table);
+        if (wasWithheld) {
+            doubted.add(table);
+            return true;
+        }
+        register(table, message);
+        LogPlace place = message.place();
+        if (place != null && table.equals(watched)) {
+            noteChange(message.subject(), place.transaction());
+            Visibility copy = copied;
+            wasWithheld = copy != null && copy.sees(place.transaction());
+        }
+        return wasWithheld;
+    }
+
+    /** Debezium looks for today's key columns in a change, also in one from before a migration. */
+    private boolean hasLostKey(ChangeMessage message, @Nullable String table) {
+        if (table == null || !message.lacksKey() || catalog().otherTables().contains(table)) {
+            return false;
+        }
+        TableState state = states.of(table);
+        if (mayRemoveKeys && (state.sample() == null || state.sample().key() == null)) {
+            return false;
+        }
+        CapturedTable found = catalog().tables().get(table);
+        return found == null ? !state.lacksKey() : found.hasKey();
+    }
+
+    /** Before its first message, since the table may be gone by the next look at the catalog. */
+    private void register(String table, ChangeMessage message) {
+        if (states.of(table).sample() == null && !catalog().otherTables().contains(table)) {
+            states = store.update(all -> all.with(table, state -> state.withSample(new Sample(message.table(), null))));
+        }
+    }
+
+    private void noteChange(String subject, long transaction) {
+        if (changes.size() == CHANGES_MAX) {
+            hasOverflowed = true;
+            changes.clear();
+        }
+        changes.put(subject, transaction);
+    }
+
+    @Override
+    public void stored(Map<ChangeMessage, SourceRecord> batch, SourceRecord last) {
+        batch.forEach((message, record) ->
+                Optional.ofNullable(Envelopes.tableOf(record)).ifPresent(table -> sample(table, message)));
+        reached = Math.max(reached, PostgresLog.reachedBy(last));
+        progress.drainPermits();
+        progress.release();
+    }
+
+    /** Keeps a sample until its row is deleted, since a purge shows best in a row that seldom changes. */
+    void sample(String table, ChangeMessage stored) {
+        Sample old = samples.getOrDefault(table, states.of(table).sample());
+        if (old == null
+                || old.key() == null
+                || (stored.isDelete() && stored.key().equals(old.key()))) {
+            samples.put(table, new Sample(stored.table(), stored.isDelete() ? null : stored.messageKey()));
+        }
+    }
+
+    void saveSamples() {
+        Map<String, Sample> unsaved = Map.copyOf(samples);
+        if (!unsaved.isEmpty()) {
+            states = store.update(all -> all.with(
+                    all.tables().keySet(),
+                    (table, state) -> Optional.ofNullable(unsaved.get(table))
+                            .map(state::withSample)
+                            .orElse(state)));
+            unsaved.forEach(samples::remove);
+        }
+    }
+
+    /** Saves the result of a review. That gets a catalog which is newer than the states, and so knows of each table that is registered in them. */
+    TableStates review(BiFunction<Catalog, TableStates, TableStates> review) {
+        saveSamples();
+        TableStates reviewed = store.update(all -> {
+            catalog = database.get();
+            return review.apply(catalog(), all);
+        });
+        states = reviewed;
+        return reviewed;
+    }
+
+    Catalog catalog() {
+        return Objects.requireNonNull(catalog, "the catalog is reviewed before the engine starts");
+    }
+
+    /** Whether all transactions that were committed before this LSN are stored. Waits a little for that. */
+    boolean hasReached(long lsn, Duration wait) throws InterruptedException {
+        return reached >= lsn || (progress.tryAcquire(wait.toMillis(), TimeUnit.MILLISECONDS) && reached >= lsn);
+    }
+
+    /** Notes the changes of this table from now on, or of none. */
+    void watch(@Nullable String table) {
+        copied = null;
+        watched = table;
+    }
+
+    /** Call it before a read, with the capture held. */
+    void beginRead() {
+        hasOverflowed = false;
+    }
+
+    /** Forgets the changes of some transactions, and returns whether none is left. Call it with the capture held. */
+    boolean forget(LongPredicate transactions) {
+        changes.values().removeIf(transactions::test);
+        return changes.isEmpty();
+    }
+
+    /** The subjects that have changed; null if there were too many since the read began. Call it with the capture held. */
+    @Nullable
+    Set<String> changedSubjects() {
+        return hasOverflowed ? null : changes.keySet();
+    }
+
+    /** Withholds the changes of the watched table that a copy of it has. */
+    void copiedAt(Visibility moment) {
+        copied = moment;
+    }
+}

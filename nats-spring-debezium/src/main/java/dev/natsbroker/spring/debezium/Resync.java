@@ -1,0 +1,359 @@
+package dev.natsbroker.spring.debezium;
+
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.debezium.catalog.CapturedTable;
+import dev.natsbroker.spring.debezium.resync.KeyHashes;
+import dev.natsbroker.spring.debezium.resync.ResyncReport;
+import dev.natsbroker.spring.debezium.resync.ResyncReport.Keys;
+import dev.natsbroker.spring.debezium.resync.StoredRow;
+import dev.natsbroker.spring.debezium.resync.TableReader;
+import dev.natsbroker.spring.debezium.resync.TableReader.Chunk;
+import dev.natsbroker.spring.debezium.resync.TableState.Sample;
+import dev.natsbroker.spring.debezium.resync.TableState.Scope;
+import dev.natsbroker.spring.debezium.resync.Visibility;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares one table with its stream while the engine runs, and publishes what differs. A step that fails can be repeated. Used by the runner's thread.
+ *
+ * <p>A difference counts only if the engine has stored all that was committed when the table was read, and none of that was for the same key. Deletes come
+ * first: if the table has got another key, a listener would otherwise delete the row that it has just written.
+ *
+ * <p>Design note: Debezium's incremental snapshot needs a table for its signals, publishes every row, and knows nothing of rows that are gone.
+ */
+final class Resync implements AutoCloseable {
+    /** They take 32 MiB. A table with more rows is read several times. */
+    private static final int KEYS_MAX = 1 << 22;
+
+    /** Its calls throw a {@link CancellationException} if the resync is no longer wanted. */
+    interface Owner {
+        /** Waits until all that is committed now is stored, and makes sure that the table's definition has not changed. */
+        void catchUp();
+
+        /** Runs the work between two batches of the engine. */
+        void hold(Runnable work);
+    }
+
+    private enum Phase {
+        /** The engine may still have changes from before the reason for the resync. */
+        CATCHING_UP,
+        READING_KEYS,
+        /** It looks for keys that only the stream has. */
+        DELETING,
+        COMPARING,
+        /** In place of the three before, for a table without a key. */
+        COPYING,
+        FINISHED
+    }
+
+    private final Source source;
+    private final String id;
+    private final @Nullable CapturedTable table;
+    private final Scope scope;
+    private final Owner owner;
+    private final Capture capture;
+    private final ChangeGate gate;
+    private final ChangeMessages messages;
+    private final StoredTable stored;
+    private final Set<String> allSubjects = new TreeSet<>();
+    private final List<String> suspects = new ArrayList<>();
+
+    private Phase phase = Phase.CATCHING_UP;
+    private @Nullable TableReader reader;
+    private List<String> readUpTo = List.of();
+    private KeyHashes keys = new KeyHashes(KEYS_MAX);
+
+    /** A row that the first chunk of keys has not seen may be missing from them. */
+    private @Nullable Visibility visibleToKeys;
+
+    private long rows;
+    private Keys missing = Keys.NONE;
+    private Keys different = Keys.NONE;
+    private Keys extra = Keys.NONE;
+    private Keys unreadable = Keys.NONE;
+
+    Resync(Source source, String id, Scope scope, Owner owner, Capture capture, ChangeGate gate) {
+        this.source = source;
+        this.id = id;
+        this.table = gate.catalog().tables().get(id);
+        this.scope = scope;
+        this.owner = owner;
+        this.capture = capture;
+        this.gate = gate;
+        this.messages = new ChangeMessages(source.settings().subjectPrefix(), source.log(), source.clock());
+        this.stored = new StoredTable(source.jetStream());
+    }
+
+    /** Whether the catalog still has the table that it has begun with. */
+    boolean isCurrent() {
+        return Objects.equals(table, gate.catalog().tables().get(id));
+    }
+
+    /** Does the work for one chunk. Returns the report after the last one. */
+    @Nullable
+    ResyncReport step() {
+        stored.refresh();
+        try {
+            phase = switch (phase) {
+                case CATCHING_UP -> begin();
+                case READING_KEYS -> readKeys();
+                case DELETING -> delete();
+                case COMPARING -> compare();
+                case COPYING -> copy();
+                case FINISHED -> Phase.FINISHED;
+            };
+        } catch (RuntimeException e) {
+            closeReader();
+            throw e;
+        }
+        return phase == Phase.FINISHED
+                ? new ResyncReport(
+                        source.clock().instant(), scope == Scope.DRY_RUN, rows, missing, different, extra, unreadable)
+                : null;
+    }
+
+    private Phase begin() {
+        gate.watch(id);
+        owner.catchUp();
+        Sample sample = source.store().tables().read().of(id).sample();
+        allSubjects.add(
+                sample == null ? messages.usualSubjectsOf(source.engine().get("topic.prefix"), id) : sample.subjects());
+        return table == null || table.hasKey() ? Phase.READING_KEYS : Phase.COPYING;
+    }
+
+    private Phase readKeys() {
+
+        if (table != null) {
+            Chunk chunk = read((message, record) -> {
+                keys.add(message.subject());
+                allSubjects.add(message.table());
+            });
+            visibleToKeys = readUpTo.isEmpty() ? chunk.visibility() : visibleToKeys;
+            if (!chunk.end().isEmpty()) {
+                readUpTo = chunk.end();
+                return Phase.READING_KEYS;
+            }
+        }
+        stored.beginListing(allSubjects);
+        readUpTo = List.of();
+        return Phase.DELETING;
+    }
+
+    private Phase delete() {
+        if (!suspects.isEmpty()) {
+            deleteSuspects();
+        } else if (stored.hasMoreSubjects() && !source.engine().skips(Envelopes.DELETE)) {
+            stored.nextSubjects().stream().filter(keys::lacks).forEach(suspects::add);
+        } else {
+            KeyHashes next = keys.next();
+            keys = Objects.requireNonNullElse(next, keys);
+            return next == null ? Phase.COMPARING : Phase.READING_KEYS;
+        }
+        return Phase.DELETING;
+    }
+
+    private void deleteSuspects() {
+        owner.hold(() -> {
+            gate.beginRead();
+            gate.forget(any -> true);
+        });
+        Batch deletes = new Batch();
+        AtomicInteger looked = new AtomicInteger();
+        stored.lookUp(
+                suspects.stream()
+                        .limit(TableReader.CHUNK_ROWS)
+                        .map(ChangeMessage::on)
+                        .toList(),
+                (message, last) -> {
+                    looked.incrementAndGet();
+                    last.filter(row -> row.isOf(id)
+                                    && stored.isLive(message, row)
+                                    && (visibleToKeys == null || isSeen(row, visibleToKeys)))
+                            .ifPresent(row -> deletes.add(
+                                    messages.removalOf(message, row, table == null ? null : reader().schema())));
+                    return !deletes.isFull();
+                });
+        correct(deletes.take()).ifPresent(deleted -> {
+            extra = extra.plus(keysOf(deleted.stream()));
+            suspects.subList(0, looked.get()).clear();
+        });
+    }
+
+    private Phase compare() {
+        if (table == null
+                || source.engine().skips(Envelopes.CREATE)
+                || source.engine().skips(Envelopes.UPDATE)) {
+            return Phase.FINISHED;
+        }
+        List<ChangeMessage> read = new ArrayList<>();
+        List<ChangeMessage> undecoded = new ArrayList<>();
+        owner.hold(gate::beginRead);
+        Chunk chunk = read((message, record) -> (Envelopes.lacksRow(record) ? undecoded : read).add(message));
+        owner.hold(() -> gate.forget(chunk.visibility()::sees));
+        Set<ChangeMessage> absent = new HashSet<>();
+        Optional<List<ChangeMessage>> corrected = correct(differences(read, chunk.visibility(), absent));
+        if (corrected.isEmpty()) {
+            return Phase.COMPARING;
+        }
+        rows += read.size() + undecoded.size();
+        missing = missing.plus(keysOf(corrected.get().stream().filter(absent::contains)));
+        different = different.plus(keysOf(corrected.get().stream().filter(each -> !absent.contains(each))));
+        unreadable = unreadable.plus(keysOf(undecoded.stream()));
+        readUpTo = chunk.end();
+        return readUpTo.isEmpty() ? Phase.FINISHED : Phase.COMPARING;
+    }
+
+    private List<ChangeMessage> differences(
+            List<ChangeMessage> read, Visibility visibility, Set<ChangeMessage> absent) {
+        List<ChangeMessage> differences = new ArrayList<>();
+        stored.lookUp(read, (message, last) -> {
+            boolean isNewer = last.isPresent() && !isSeen(last.get(), visibility);
+            Optional<StoredRow> live = last.filter(row -> stored.isLive(message, row));
+            if (live.isEmpty()) {
+                absent.add(message);
+            }
+            boolean isWanted = last.isPresent() || scope != Scope.STORED_ROWS;
+            if (isWanted
+                    && !isNewer
+                    && live.filter(row -> row.hasRowOf(StateStore.JSON.readTree(message.payload())))
+                            .isEmpty()) {
+                differences.add(message);
+            }
+            return true;
+        });
+        return differences;
+    }
+
+    private boolean isSeen(StoredRow row, Visibility visibility) {
+        LogPlace place = LogPlace.fromHeader(row.header(LogPlace.HEADER), capture.epoch());
+        return place == null || visibility.sees(place.transaction());
+    }
+
+    /** Publishes those that no change has outdated, and returns them. Empty if that is not known, and the chunk has to be read again. */
+    private Optional<List<ChangeMessage>> correct(List<ChangeMessage> corrections) {
+        if (corrections.isEmpty()) {
+            return Optional.of(corrections);
+        }
+        owner.catchUp();
+        List<ChangeMessage> valid = new ArrayList<>(corrections);
+        AtomicBoolean isKnown = new AtomicBoolean();
+        owner.hold(() -> {
+            Set<String> changed = gate.changedSubjects();
+            if (changed != null) {
+                isKnown.set(true);
+                valid.removeIf(each ->
+                        changed.contains(each.subject()) || changed.contains(each.table() + "." + Tokens.ALL_ROWS));
+                publish(valid);
+            }
+        });
+        return isKnown.get() ? Optional.of(valid) : Optional.empty();
+    }
+
+    /** Rows without a key cannot be matched with their changes, so the engine waits until all are published. */
+    private Phase copy() {
+        rows = 0;
+        unreadable = Keys.NONE;
+        Batch batch = new Batch();
+        owner.hold(() -> {
+            reader().copy(this::beginCopy, record -> copy(record, batch));
+            publish(batch.take());
+        });
+        owner.catchUp();
+        return Phase.FINISHED;
+    }
+
+    private void beginCopy(Visibility moment) {
+        if (!gate.forget(moment::sees)) {
+            throw new NatsException("A change of " + id + " is stored, but not yet visible in the database");
+        }
+        gate.copiedAt(moment);
+    }
+
+    private void copy(SourceRecord record, Batch batch) {
+        ChangeMessage message = Objects.requireNonNull(messages.of(record));
+        rows += message.isTruncation() ? 0 : 1;
+        if (Envelopes.lacksRow(record)) {
+            unreadable = unreadable.plus(List.of(message.key()));
+        } else {
+            batch.add(message);
+        }
+        if (batch.isFull()) {
+            publish(batch.take());
+        }
+    }
+
+    private void publish(List<ChangeMessage> batch) {
+        if (scope != Scope.DRY_RUN && !batch.isEmpty()) {
+            capture.storeBeside(batch);
+            batch.forEach(message -> gate.sample(id, message));
+        }
+    }
+
+    private Chunk read(BiConsumer<ChangeMessage, SourceRecord> taker) {
+        return reader().read(readUpTo, record -> {
+            ChangeMessage message = Objects.requireNonNull(messages.of(record));
+            if (message.lacksKey() && !Envelopes.lacksRow(record)) {
+                throw new NatsException("The rows of " + id
+                        + " cannot be compared without their keys; remove the transform that drops them");
+            }
+            taker.accept(message, record);
+            return message.payload().length;
+        });
+    }
+
+    private static List<String> keysOf(Stream<ChangeMessage> messages) {
+        return messages.map(ChangeMessage::key).toList();
+    }
+
+    private TableReader reader() {
+        if (reader == null) {
+            reader = new TableReader(source.engine().toProperties(), Objects.requireNonNull(table), source.clock());
+        }
+        return reader;
+    }
+
+    private void closeReader() {
+        Optional.ofNullable(reader).ifPresent(TableReader::close);
+        reader = null;
+    }
+
+    @Override
+    public void close() {
+        gate.watch(null);
+        closeReader();
+    }
+
+    /** Messages up to the size of a chunk. */
+    private static final class Batch {
+        private final List<ChangeMessage> messages = new ArrayList<>();
+        private long bytes;
+
+        void add(ChangeMessage message) {
+            messages.add(message);
+            bytes += message.payload().length;
+        }
+
+        boolean isFull() {
+            return messages.size() >= TableReader.CHUNK_ROWS || bytes >= TableReader.CHUNK_BYTES;
+        }
+
+        List<ChangeMessage> take() {
+            List<ChangeMessage> all = List.copyOf(messages);
+            messages.clear();
+            bytes = 0;
+            return all;
+        }
+    }
+}

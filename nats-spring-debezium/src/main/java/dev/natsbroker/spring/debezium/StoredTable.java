@@ -1,0 +1,93 @@
+package dev.natsbroker.spring.debezium;
+
+import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.debezium.resync.StoredRow;
+import dev.natsbroker.spring.debezium.resync.StreamReader;
+import dev.natsbroker.spring.debezium.resync.StreamReader.Page;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/** The rows of one table as its streams have them. It lists their subjects page by page. Used by one thread; calls block. */
+final class StoredTable {
+    /** Each answer can be as large as a message. */
+    private static final int REQUESTS_AT_ONCE = 32;
+
+    private record Listing(String stream, String subjects) {}
+
+    private final StreamReader reader;
+    private final TargetStreams targets;
+    private final Map<String, Optional<StoredRow>> truncations = new HashMap<>();
+    private final Deque<Listing> listings = new ArrayDeque<>();
+    private Page page = Page.BEFORE_FIRST;
+
+    StoredTable(JetStreamOperations jetStream) {
+        this.reader = new StreamReader(jetStream, StateStore.JSON);
+        this.targets = new TargetStreams(jetStream, false);
+    }
+
+    /** The table may have been truncated meanwhile, and its stream may have got partitions. */
+    void refresh() {
+        truncations.clear();
+        targets.forget();
+    }
+
+    /** Gives the last message on the subject of each of these, for as long as the taker returns true. */
+    void lookUp(List<ChangeMessage> messages, BiPredicate<ChangeMessage, Optional<StoredRow>> taker) {
+        for (int from = 0; from < messages.size(); from += REQUESTS_AT_ONCE) {
+            List<ChangeMessage> some = messages.subList(from, Math.min(messages.size(), from + REQUESTS_AT_ONCE));
+            List<Supplier<Optional<StoredRow>>> answers =
+                    some.stream().map(this::ask).toList();
+            for (int i = 0; i < some.size(); i++) {
+                if (!taker.test(some.get(i), answers.get(i).get())) {
+                    return;
+                }
+            }
+        }
+    }
+
+    Optional<StoredRow> last(ChangeMessage message) {
+        return ask(message).get();
+    }
+
+    private Supplier<Optional<StoredRow>> ask(ChangeMessage message) {
+        return reader.last(targets.streamsOf(message), message.subject());
+    }
+
+    boolean isLive(ChangeMessage message, StoredRow row) {
+        return row.isLive(truncations
+                .computeIfAbsent(message.table(), table -> last(ChangeMessage.on(table + "." + Tokens.ALL_ROWS)))
+                .orElse(null));
+    }
+
+    /** The stream or the partitions for these subjects. */
+    List<String> streamsOf(String subjects) {
+        return targets.allStreamsOf(ChangeMessage.on(subjects + "." + Tokens.ALL_ROWS));
+    }
+
+    void beginListing(Collection<String> allSubjects) {
+        listings.clear();
+        allSubjects.forEach(
+                subjects -> streamsOf(subjects).forEach(stream -> listings.add(new Listing(stream, subjects))));
+    }
+
+    boolean hasMoreSubjects() {
+        return !listings.isEmpty();
+    }
+
+    List<String> nextSubjects() {
+        Listing listing = listings.getFirst();
+        Page next = reader.subjects(listing.stream(), listing.subjects() + ".*", page);
+        page = next.isFinal() ? Page.BEFORE_FIRST : next;
+        if (next.isFinal()) {
+            listings.removeFirst();
+        }
+        return next.subjects();
+    }
+}

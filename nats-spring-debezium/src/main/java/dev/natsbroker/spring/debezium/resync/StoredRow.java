@@ -1,0 +1,103 @@
+package dev.natsbroker.spring.debezium.resync;
+
+import io.debezium.relational.TableSchema;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The last message on a subject.
+ *
+ * @param headers as they are on the wire
+ * @param envelope a missing node if the message is none
+ */
+public record StoredRow(String stream, long sequence, Instant time, String headers, JsonNode envelope) {
+
+    /** Whether it holds a row, and no truncation has followed. */
+    public boolean isLive(@Nullable StoredRow truncation) {
+        return envelope.path("after").isObject()
+                && (truncation == null
+                        || (stream.equals(truncation.stream)
+                                ? sequence > truncation.sequence
+                                : time.isAfter(truncation.time)));
+    }
+
+    /** A transform can give several tables the same subjects. */
+    public boolean isOf(String table) {
+        return table.equals(envelope.at("/source/schema").asString("") + "."
+                + envelope.at("/source/table").asString(""));
+    }
+
+    public @Nullable String header(String name) {
+        return headers.lines()
+                .filter(line -> line.startsWith(name + ":"))
+                .map(line -> line.substring(name.length() + 1).trim())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A missing column counts as NULL, so a new one without a default changes no row. */
+    public boolean hasRowOf(JsonNode other) {
+        return valuesOf(envelope).equals(valuesOf(other));
+    }
+
+    private static Map<String, JsonNode> valuesOf(JsonNode envelope) {
+        return envelope.path("after")
+                .propertyStream()
+                .filter(column -> !column.getValue().isNull())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** The envelope that empties its table. */
+    public ObjectNode truncation(Instant now) {
+        ObjectNode copy = (ObjectNode) envelope.deepCopy();
+        copy.put("op", "t").putNull("before").putNull("after");
+        ObjectNode source = copy.withObjectProperty("source")
+                .put("snapshot", "incremental")
+                .putNull("txId")
+                .putNull("lsn")
+                .putNull("sequence");
+        long millis = now.toEpochMilli();
+        List.of(copy, source)
+                .forEach(node ->
+                        node.put("ts_ms", millis).put("ts_us", millis * 1_000).put("ts_ns", millis * 1_000_000));
+        return copy;
+    }
+
+    /**
+     * The envelope that deletes it. The old row is fitted to the table's present columns, so that a listener with those can read it.
+     *
+     * @param table null if it is gone
+     * @param key the values in its subject, for a key whose columns were renamed
+     */
+    public ObjectNode deletion(Instant now, @Nullable TableSchema table, List<JsonNode> key) {
+        ObjectNode row = (ObjectNode) envelope.path("after").deepCopy();
+        if (table != null) {
+            List<Field> keyColumns = table.keySchema().fields();
+            for (int i = 0; i < key.size() && key.size() == keyColumns.size(); i++) {
+                row.putIfAbsent(keyColumns.get(i).name(), key.get(i));
+            }
+            table.valueSchema().fields().stream()
+                    .filter(column -> table.keySchema().field(column.name()) == null
+                            && !fits(row.path(column.name()), column.schema()))
+                    .forEach(column -> row.putNull(column.name()));
+        }
+        return truncation(now).put("op", "d").set("before", row);
+    }
+
+    private static boolean fits(JsonNode value, Schema column) {
+        return switch (column.type()) {
+            case BOOLEAN -> value.isBoolean();
+            case STRING, BYTES -> value.isString();
+            case ARRAY -> value.isArray();
+            case MAP, STRUCT -> value.isObject();
+            case INT8, INT16, INT32, INT64, FLOAT32, FLOAT64 -> value.isNumber();
+        };
+    }
+}

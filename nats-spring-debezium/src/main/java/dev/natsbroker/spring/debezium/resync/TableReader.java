@@ -1,0 +1,212 @@
+package dev.natsbroker.spring.debezium.resync;
+
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.debezium.catalog.CapturedTable;
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.connector.postgresql.connection.PostgresConnection;
+import io.debezium.relational.Column;
+import io.debezium.relational.TableId;
+import io.debezium.relational.TableSchema;
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads a table in chunks. Each has a short transaction of its own, so that a resync holds up neither a migration nor a vacuum. Used by one thread; calls block. */
+public final class TableReader implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(TableReader.class);
+
+    public static final int CHUNK_ROWS = 2048;
+    public static final int CHUNK_BYTES = 8 << 20;
+
+    /** The driver holds that many rows, however wide they are. */
+    private static final int FETCH_ROWS = 32;
+
+    /** Without row security, a query fails where a policy would hide rows. Those would be taken for deleted. */
+    private static final String BEGIN =
+            "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL row_security = off; SET LOCAL lock_timeout = '5s'";
+
+    /**
+     * A part of the table that was read.
+     *
+     * @param end the unique columns of its last row, as text; empty if the table ends with it
+     */
+    public record Chunk(Visibility visibility, List<String> end) {}
+
+    private interface Query<T> {
+        T run() throws SQLException;
+    }
+
+    private final CapturedTable table;
+    private final PostgresConnection database;
+    private final RowRecords records;
+    private final List<Column> columns;
+
+    public TableReader(Properties engine, CapturedTable table, Clock clock) {
+        // The driver would go over to binary values, some of which Debezium converts differently.
+        Configuration properties = Configuration.from(engine)
+                .edit()
+                .with("driver.prepareThreshold", "0")
+                .withDefault("driver.socketTimeout", "120")
+                .build();
+        PostgresConnectorConfig connector = new PostgresConnectorConfig(properties);
+        this.table = table;
+        this.database = new PostgresConnection(
+                connector, PostgresConnection.createTypeRegistry(connector.getJdbcConfig()), "NATS resync");
+        try {
+            this.records = new RowRecords(
+                    properties, connector, database, new TableId(null, table.schema(), table.name()), clock);
+            this.columns = records.columns();
+        } catch (SQLException | RuntimeException e) {
+            database.close();
+            throw unreadable(e);
+        }
+    }
+
+    public TableSchema schema() {
+        return records.schema();
+    }
+
+    /**
+     * Reads the rows after the end of the previous chunk, or the first ones if that is empty.
+     *
+     * @param taker returns the size of a row in bytes
+     */
+    public Chunk read(List<String> after, ToIntFunction<SourceRecord> taker) {
+        if (table.uniqueColumns().isEmpty()) {
+            throw new NatsException(
+                    "Table " + table.id() + " has no unique index on columns that are NOT NULL; create one on its key");
+        }
+        return inTransaction(() -> {
+            Visibility visibility = visibility();
+            try (PreparedStatement query = prepare(chunkQuery(after.size()), after);
+                    ResultSet rows = query.executeQuery()) {
+                return new Chunk(visibility, take(rows, taker));
+            }
+        });
+    }
+
+    private String chunkQuery(int parameters) {
+        String order = list(table.uniqueColumns().stream(), "");
+        String after = parameters == 0
+                ? ""
+                : " WHERE (" + order + ") > (" + String.join(", ", Collections.nCopies(parameters, "?")) + ")";
+        return select() + ", " + list(table.uniqueColumns().stream(), "::text") + " FROM " + name() + " t" + after
+                + " ORDER BY " + order + " LIMIT " + CHUNK_ROWS;
+    }
+
+    private List<String> take(ResultSet rows, ToIntFunction<SourceRecord> taker) throws SQLException {
+        List<String> end = new ArrayList<>();
+        long bytes = 0;
+        for (int count = 0; count < CHUNK_ROWS && bytes < CHUNK_BYTES; count++) {
+            if (!rows.next()) {
+                return List.of();
+            }
+            bytes += recordOf(rows).map(taker::applyAsInt).orElse(0);
+        }
+        for (int i = 1; i <= table.uniqueColumns().size(); i++) {
+            end.add(rows.getString(columns.size() + i));
+        }
+        return end;
+    }
+
+    /** Gives a truncation and then all rows as they are at one moment, which it tells first. */
+    public void copy(Consumer<Visibility> moment, Consumer<SourceRecord> taker) {
+        inTransaction(() -> {
+            // A table that is rewritten after the moment would seem empty.
+            database.executeWithoutCommitting("LOCK " + name() + " IN ACCESS SHARE MODE");
+            moment.accept(visibility());
+            try (PreparedStatement query = prepare(select() + " FROM " + name() + " t", List.of());
+                    ResultSet rows = query.executeQuery()) {
+                Optional.ofNullable(records.truncation()).ifPresent(taker);
+                while (rows.next()) {
+                    recordOf(rows).ifPresent(taker);
+                }
+                return true;
+            }
+        });
+    }
+
+    private Optional<SourceRecord> recordOf(ResultSet rows) throws SQLException {
+        Object[] row = new Object[records.table().columns().size()];
+        for (int i = 0; i < columns.size(); i++) {
+            row[columns.get(i).position() - 1] = database.getColumnValue(rows, i + 1, columns.get(i), records.table());
+        }
+        return Optional.ofNullable(records.read(row));
+    }
+
+    /** Binds text without a type, which PostgreSQL reads as that of the column. */
+    private PreparedStatement prepare(String sql, List<String> parameters) throws SQLException {
+        PreparedStatement query = database.connection().prepareStatement(sql);
+        query.setFetchSize(FETCH_ROWS);
+        for (int i = 0; i < parameters.size(); i++) {
+            query.setObject(i + 1, parameters.get(i), Types.OTHER);
+        }
+        return query;
+    }
+
+    private Visibility visibility() throws SQLException {
+        return database.queryAndMap("SELECT txid_current_snapshot()::text", row -> {
+            row.next();
+            return Visibility.parse(row.getString(1));
+        });
+    }
+
+    private <T> T inTransaction(Query<T> query) {
+        try {
+            database.setAutoCommit(false);
+            try {
+                database.executeWithoutCommitting(BEGIN);
+                return query.run();
+            } finally {
+                database.rollback();
+            }
+        } catch (SQLException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private String select() {
+        return "SELECT " + list(columns.stream().map(Column::name), "");
+    }
+
+    private String name() {
+        return quoted(table.schema()) + "." + quoted(table.name());
+    }
+
+    private static String list(Stream<String> names, String suffix) {
+        return names.map(name -> "t." + quoted(name) + suffix).collect(Collectors.joining(", "));
+    }
+
+    private static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    private NatsException unreadable(Exception cause) {
+        return new NatsException("Table " + table.id() + " cannot be read: " + cause.getMessage(), cause);
+    }
+
+    @Override
+    public void close() {
+        try (database) {
+            records.close();
+        } catch (IOException e) {
+            log.debug("The transforms for {} cannot be closed", table.id(), e);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.natsbroker.spring.debezium.resync;
+
+import org.jspecify.annotations.NullMarked;
