@@ -78,7 +78,7 @@ final class StateStore {
     }
 
     static String howToStartOver(String source) {
-        return "To start over with a snapshot, first purge the source's subjects from their stream, or rows that were deleted meanwhile stay there,"
+        return "To start over with a snapshot, first purge the source's subjects from their stream, or rows that were deleted meanwhile can stay there,"
                 + " and then delete the key '" + source + "' in the bucket '" + BUCKET + "'";
     }
 }
