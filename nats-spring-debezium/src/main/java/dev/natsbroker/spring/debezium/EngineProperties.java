@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.debezium.decoding.Decoding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -78,6 +79,7 @@ final class EngineProperties {
         }
         values.putAll(given);
         if (isPostgres()) {
+            values.putAll(Decoding.PROPERTIES);
             values.merge(
                     "post.processors", "large-values", (others, own) -> others.isBlank() ? others : own + "," + others);
         }
