@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public record ClaimedSubjects(SubjectFilters subjects, long sequence) {
     private static final String KEY = "spring.subjects";
+    private static final String PARTLY_RESTORED = "spring.subjects-partly-restored";
 
     /** Null if the consumer has no such record. */
     public static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer) {
@@ -27,6 +28,15 @@ public record ClaimedSubjects(SubjectFilters subjects, long sequence) {
         ClaimedSubjects claimed = in(consumer);
         SubjectFilters filter = SubjectFilters.of(consumer);
         return claimed == null ? filter : filter.and(claimed.subjects);
+    }
+
+    /** Whether a listener has ever put back only its own of several lost subjects. One with more subjects cannot see that in the filter. */
+    static boolean werePartlyRestored(ConsumerConfiguration consumer) {
+        return consumer.getMetadata().containsKey(PARTLY_RESTORED);
+    }
+
+    static ConsumerConfiguration markPartlyRestored(ConsumerConfiguration consumer) {
+        return ConsumerMetadata.with(consumer, PARTLY_RESTORED, "true");
     }
 
     static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer, String key) {

@@ -103,7 +103,9 @@ public final class ConsumerUpdate {
         ClaimedSubjects claimed = ClaimedSubjects.in(present);
         SubjectFilters subjects = SubjectFilters.of(updated);
         if (claimed != null && !overwrites && !subjects.covers(claimed.subjects())) {
-            return new ClaimedSubjects(claimed.subjects().and(subjects), claimed.sequence()).addTo(updated);
+            boolean addsSubjects = !SubjectFilters.of(present).covers(subjects);
+            return new ClaimedSubjects(claimed.subjects().and(subjects), claimed.sequence())
+                    .addTo(addsSubjects ? ClaimedSubjects.markPartlyRestored(updated) : updated);
         }
         boolean isUpToDate = areSame(subjects, SubjectFilters.of(present))
                 && areSame(subjects, claimed == null ? SubjectFilters.of(declared) : claimed.subjects());

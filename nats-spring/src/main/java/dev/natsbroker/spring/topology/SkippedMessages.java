@@ -3,6 +3,7 @@ package dev.natsbroker.spring.topology;
 import dev.natsbroker.spring.client.ErrorCodes;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
@@ -54,16 +55,20 @@ public record SkippedMessages(List<String> subjects, long after) {
         }
     }
 
-    /** Makes the consumer, which has the subjects again, deliver these messages. That repeats those of other subjects behind them. */
-    public void deliver(JetStreamManagement jetStream, ConsumerInfo consumer) {
+    /**
+     * Makes the consumer, which has the subjects again, deliver these messages. That repeats those of other subjects.
+     *
+     * @param own all subjects of the listener
+     */
+    public void deliver(JetStreamManagement jetStream, ConsumerInfo consumer, SubjectFilters own) {
         try {
             OptionalLong first = first(jetStream, consumer);
             if (first.isPresent()) {
-                rewind(jetStream, consumer, first.getAsLong());
+                long sequence = rewind(jetStream, consumer, own, first.getAsLong());
                 log.warn(
                         "The {} goes back to sequence {}, because it has skipped messages of {}",
                         describe(consumer),
-                        first.getAsLong(),
+                        sequence,
                         subjects);
             }
         } catch (IOException | JetStreamApiException e) {
@@ -78,13 +83,42 @@ public record SkippedMessages(List<String> subjects, long after) {
         }
     }
 
-    /** A reset discards the unacknowledged messages, so it goes back at least to the first of them. */
-    private static void rewind(JetStreamManagement jetStream, ConsumerInfo consumer, long sequence)
+    /**
+     * A reset discards the unacknowledged messages, so it goes back at least to the first of them. No reset is conditional, so the one to
+     * {@code first} may undo that of a listener with other subjects. If there can be one, the consumer goes to its position before the loss.
+     */
+    private long rewind(JetStreamManagement jetStream, ConsumerInfo consumer, SubjectFilters own, long first)
             throws IOException, JetStreamApiException {
-        ConsumerInfo atFloor = jetStream.resetConsumer(consumer.getStreamName(), consumer.getName(), ACK_FLOOR);
-        if (sequence < JsonValueUtils.readLong(atFloor.getJv(), "reset_seq", Long.MAX_VALUE)) {
-            jetStream.resetConsumer(consumer.getStreamName(), consumer.getName(), sequence);
+        ConsumerInfo response = reset(jetStream, consumer, ACK_FLOOR);
+        if (sequenceOf(response) <= first) {
+            return sequenceOf(response);
         }
+        // The other listener may add its subjects between the two requests.
+        if (!isShared(response, own) && !isShared(reset(jetStream, consumer, first), own)) {
+            return first;
+        }
+        try {
+            return sequenceOf(reset(jetStream, consumer, after + 1));
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() != ErrorCodes.INVALID_RESET) {
+                throw e;
+            }
+            return sequenceOf(reset(jetStream, consumer, first)); // the deliver policy begins later
+        }
+    }
+
+    private static boolean isShared(ConsumerInfo info, SubjectFilters own) {
+        ConsumerConfiguration consumer = info.getConsumerConfiguration();
+        return !own.covers(ClaimedSubjects.withFilterOf(consumer)) || ClaimedSubjects.werePartlyRestored(consumer);
+    }
+
+    private static ConsumerInfo reset(JetStreamManagement jetStream, ConsumerInfo consumer, long sequence)
+            throws IOException, JetStreamApiException {
+        return jetStream.resetConsumer(consumer.getStreamName(), consumer.getName(), sequence);
+    }
+
+    private static long sequenceOf(ConsumerInfo reset) {
+        return JsonValueUtils.readLong(reset.getJv(), "reset_seq", Long.MAX_VALUE);
     }
 
     private OptionalLong first(JetStreamManagement jetStream, ConsumerInfo consumer) throws JetStreamApiException {

@@ -11,9 +11,12 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.topology.Provision;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
@@ -23,13 +26,17 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 
 /** What a listener does when its consumer has other subjects or settings than it has declared. */
 @Tag("full")
@@ -284,13 +291,7 @@ class ChangedConsumerTest {
     @Test
     void shouldGoBackAgainIfTheSubjectIsLostBeforeItsSkippedMessagesAreDelivered() throws Exception {
         fixture.createStream();
-        var provisioner = new ConsumerProvisioner(
-                fixture.connection(),
-                release("a", "b").build().declared(AckPolicy.Explicit),
-                JetStreamOptions.defaultOptions(),
-                null,
-                null,
-                ClaimedMethods.NONE);
+        var provisioner = provisioner(fixture.connection(), "a", "b");
         var reader = nats.client()
                 .getConsumerContext(fixture.stream(), provisioner.consumer().getName());
         publish("b", "a");
@@ -303,6 +304,112 @@ class ChangedConsumerTest {
 
         assertThat(fixture.consumerInfo().getNumPending()).isEqualTo(2);
         assertThat(JetStreamFixture.text(reader.next())).isEqualTo("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotSkipWhatAnotherListenerGoesBackForAtTheSameTime(boolean areLostTogether) throws Exception {
+        // given
+        fixture.createStream();
+        ConsumerProvisioner ofA = provisioner(fixture.connection(), "a", "c");
+        ConsumerProvisioner ofB = provisioner(afterFirstReset(ofA::consumer), "b", "c");
+        ofA.consumer();
+        var reader = nats.client()
+                .getConsumerContext(fixture.stream(), ofB.consumer().getName());
+        edit(consumer -> areLostTogether
+                ? consumer.filterSubjects(fixture.subject("c"))
+                : consumer.filterSubjects(fixture.subject("b"), fixture.subject("c")));
+        publish("a", "c");
+        reader.next().ackSync(Duration.ofMinutes(1));
+        assertThat(ofB.isUsable(fixture.consumerInfo())).isNotEqualTo(areLostTogether);
+        narrowTo("c");
+        publish("b", "c");
+        reader.next().ackSync(Duration.ofMinutes(1));
+
+        // when
+        ofB.consumer();
+
+        // then
+        assertThat(JetStreamFixture.text(reader.next())).isEqualTo("a");
+    }
+
+    @Test
+    void shouldNotSkipWhatAListenerWithFewerSubjectsHasYetToGoBackFor() throws Exception {
+        // given: the older release has put its subject back, and is between its two resets
+        fixture.createStream();
+        CompletableFuture<Boolean> olderWaits = new CompletableFuture<>();
+        CompletableFuture<Boolean> newerWaits = new CompletableFuture<>();
+        ConsumerProvisioner older = provisioner(afterFirstReset(() -> handOver(olderWaits, newerWaits)), "a", "c");
+        CompletableFuture<ConsumerInfo> olderDone = new CompletableFuture<>();
+        ConsumerProvisioner newer = provisioner(afterFirstReset(() -> handOver(newerWaits, olderDone)), "a", "b", "c");
+        older.consumer();
+        var reader = nats.client()
+                .getConsumerContext(fixture.stream(), newer.consumer().getName());
+        narrowTo("c");
+        publish("a", "b", "c");
+        reader.next().ackSync(Duration.ofMinutes(1));
+        olderDone.completeAsync(older::consumer, time::execute);
+        await().until(olderWaits::isDone);
+
+        // when
+        newer.consumer();
+
+        // then
+        assertThat(JetStreamFixture.text(reader.next())).isEqualTo("a");
+    }
+
+    private static void handOver(CompletableFuture<Boolean> own, CompletableFuture<?> other) {
+        own.complete(true);
+        await().until(other::isDone);
+    }
+
+    @Test
+    void shouldGoBackForAllSubjectsThatAreGivenBackOneByOne() throws Exception {
+        fixture.createStream();
+        ConsumerProvisioner provisioner = provisioner(fixture.connection(), "a", "b", "c");
+        var reader = nats.client()
+                .getConsumerContext(fixture.stream(), provisioner.consumer().getName());
+        narrowTo("c");
+        publish("a", "b", "c");
+        reader.next().ackSync(Duration.ofMinutes(1));
+        assertThat(provisioner.isUsable(fixture.consumerInfo())).isFalse();
+
+        edit(consumer -> consumer.filterSubjects(fixture.subject("a"), fixture.subject("c")));
+        provisioner.consumer();
+
+        assertThat(JetStreamFixture.text(reader.next())).isEqualTo("a");
+    }
+
+    private ConsumerProvisioner provisioner(Connection connection, String... events) {
+        return new ConsumerProvisioner(
+                connection,
+                release(events).build().declared(AckPolicy.Explicit),
+                JetStreamOptions.defaultOptions(),
+                null,
+                null,
+                ClaimedMethods.NONE);
+    }
+
+    /** A connection on which the response to the first reset of a consumer arrives only after an action. */
+    private Connection afterFirstReset(Runnable action) {
+        Runnable once = new FutureTask<>(action, true);
+        MethodInterceptor resets = call -> {
+            Object response = call.proceed();
+            if (call.getMethod().getName().equals("resetConsumer")) {
+                once.run();
+            }
+            return response;
+        };
+        return (Connection) intercept(fixture.connection(), call -> {
+            Object result = call.proceed();
+            return result instanceof JetStreamManagement ? intercept(result, resets) : result;
+        });
+    }
+
+    private static Object intercept(Object target, MethodInterceptor interceptor) {
+        ProxyFactory proxy = new ProxyFactory(target);
+        proxy.addAdvice(interceptor);
+        return proxy.getProxy();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.nats.client.api.RetentionPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ final class FilterHistory {
     /** What the consumer skips if the first update fails, while the application runs and may publish its new subjects. */
     private volatile @Nullable SkippedMessages sinceFirstUpdate;
 
+    /** The filter at the last look. Guarded by the lock. */
+    private @Nullable SubjectFilters seen;
+
     FilterHistory(ListenerConsumer listener) {
         this.listener = listener;
     }
@@ -41,15 +45,36 @@ final class FilterHistory {
         try {
             List<String> missing = missingIn(info);
             Long last = intact;
+            boolean hasNarrowed = noteFilter(info);
             if (skipped == null && missing.isEmpty()) {
-                intact = info.getDelivered().getStreamSequence();
+                // Another listener may be about to go back, and a reset of this one must not pass that position.
+                intact =
+                        last != null && hasNarrowed ? last : info.getDelivered().getStreamSequence();
             } else if (last != null && !missing.isEmpty()) {
-                skipped = new SkippedMessages(missing, last);
+                skipped = new SkippedMessages(withThoseOwed(missing), last);
             }
             return skipped != null;
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Lost subjects may be given back one by one. */
+    private List<String> withThoseOwed(List<String> missing) {
+        SkippedMessages owed = skipped;
+        return owed == null
+                ? missing
+                : Stream.concat(owed.subjects().stream(), missing.stream())
+                        .distinct()
+                        .toList();
+    }
+
+    /** Returns whether the consumer has lost a subject since the last look, whoever needs it. */
+    private boolean noteFilter(ConsumerInfo info) {
+        SubjectFilters before = seen;
+        SubjectFilters now = SubjectFilters.of(info.getConsumerConfiguration());
+        seen = now;
+        return before != null && !now.covers(before);
     }
 
     /** Called when the consumer was created again. */
@@ -101,13 +126,13 @@ final class FilterHistory {
         }
         if (!missingIn(info).isEmpty()) {
             throw new JetStreamException(
-                    "The " + listener.describe() + " has lost the subjects " + owed.subjects()
+                    "The " + listener.describe() + " has lost the subjects " + missingIn(info)
                             + "; give them back, or restart the listener to go on without them",
                     0,
                     null);
         }
         try {
-            owed.deliver(jetStream, info);
+            owed.deliver(jetStream, info, listener.subjects());
         } catch (TopologyException e) {
             if (intact != null) {
                 throw e;
