@@ -17,10 +17,7 @@ import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.message.SchemaStore;
 import org.apache.avro.specific.SpecificRecordBase;
-import org.apache.avro.util.ClassSecurityValidator;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -153,17 +150,6 @@ abstract class AvroApplications {
     TestServer server = TestServer.shared();
     String name = "avro" + NAMES.incrementAndGet();
 
-    @BeforeAll
-    static void trustTheRecords() {
-        ClassSecurityValidator.setGlobal(
-                ClassSecurityValidator.composite(ClassSecurityValidator.DEFAULT, Stock.class::isAssignableFrom));
-    }
-
-    @AfterAll
-    static void restoreTrust() {
-        ClassSecurityValidator.setGlobal(ClassSecurityValidator.DEFAULT);
-    }
-
     @AfterEach
     void stopAll() {
         running.forEach(ConfigurableApplicationContext::close);
@@ -207,7 +193,7 @@ abstract class AvroApplications {
         return receiver.getBean(PayloadConverters.class).read(payload, null, GenericRecord.class);
     }
 
-    static byte[] unregistered(Stock stock) {
+    static byte[] unregistered(GenericRecord stock) {
         return new AvroConverter(new SchemaStore.Cache()).write(stock);
     }
 

@@ -13,9 +13,7 @@ import io.nats.client.Message;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,16 +179,6 @@ class DeploymentTest {
                 .filter(event -> event.number() > number)
                 .collect(Collectors.groupingBy(Event::key, Collectors.mapping(Event::number, Collectors.toList())))
                 .forEach((key, numbers) -> assertThat(numbers).as(key).isSorted());
-    }
-
-    @BeforeAll
-    static void trustTheRecords() {
-        AvroApplications.trustTheRecords();
-    }
-
-    @AfterAll
-    static void restoreTrust() {
-        AvroApplications.restoreTrust();
     }
 
     @AfterEach

@@ -125,6 +125,7 @@ class PackageDependenciesTest {
                 "org.apache.avro..",
                 "avro",
                 "support.converter.AvroConverter",
+                "support.converter.AvroTrust",
                 "support.converter.SchemaRegistry",
                 "asyncapi.Messages$Avro");
         onlyIn("io.cloudevents..", "support.converter.CloudEventConverter");

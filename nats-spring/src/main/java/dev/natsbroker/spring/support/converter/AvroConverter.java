@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentLruCache;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Converts Avro records to and from the single-object encoding, which has the fingerprint of the writer's schema. A generated class reads its
  * own schema, and those versions of it that the {@link SchemaStore} has. A {@code GenericRecord} reads every schema of the store. Only the
- * schema of the declared class decides which classes are made, never that of the writer.
+ * schema of the declared class decides which classes are made, never that of the writer. Avro is told to trust those classes.
  *
  * <p>As a bean of an application with a schema bucket, it also registers the schemas that it writes there, and looks up those that it reads.
  *
@@ -45,6 +46,8 @@ public final class AvroConverter implements PayloadConverter, BeanFactoryAware {
     private static final short MARKER = (short) 0xC301;
     private static final int HEADER_LENGTH = Short.BYTES + Long.BYTES;
     private static final int ENCODERS_MAX = 1_000;
+    private static final boolean RESTRICTS_CLASSES =
+            ClassUtils.isPresent(PayloadFormats.AVRO_VALIDATOR, AvroConverter.class.getClassLoader());
 
     private record Written(Class<?> type, Schema schema) {}
 
@@ -197,6 +200,9 @@ public final class AvroConverter implements PayloadConverter, BeanFactoryAware {
         if (writer.getType() != Schema.Type.RECORD
                 || (own != null && !SchemaCompatibility.schemaNameEquals(own, writer))) {
             throw unreadable(type, "it is of type " + writer.getFullName(), null);
+        }
+        if (own != null && RESTRICTS_CLASSES) {
+            AvroTrust.addClassesOf(own);
         }
         return modelOf(type).createDatumReader(writer, own == null ? writer : own);
     }

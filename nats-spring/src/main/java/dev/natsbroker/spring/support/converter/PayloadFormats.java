@@ -19,12 +19,13 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class PayloadFormats {
     static final String JACKSON = "tools.jackson.databind.json.JsonMapper";
+    static final String AVRO_VALIDATOR = "org.apache.avro.util.ClassSecurityValidator";
     private static final String PROTOBUF = "com.google.protobuf.MessageLite";
     private static final String AVRO = "org.apache.avro.generic.IndexedRecord";
     private static final String CLOUD_EVENT = "io.cloudevents.CloudEvent";
     private static final String CLOUD_EVENT_BUILDER = "io.cloudevents.core.builder.CloudEventBuilder";
 
-    static final List<String> LIBRARIES = List.of(JACKSON, PROTOBUF, AVRO, CLOUD_EVENT_BUILDER);
+    static final List<String> LIBRARIES = List.of(JACKSON, PROTOBUF, AVRO, AVRO_VALIDATOR, CLOUD_EVENT_BUILDER);
 
     private static final ClassValue<Boolean> HAS_FORMAT = new ClassValue<>() {
         @Override

@@ -21,9 +21,6 @@ import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.GenericRecordBuilder;
 import org.apache.avro.message.SchemaStore;
 import org.apache.avro.specific.SpecificRecordBase;
-import org.apache.avro.util.ClassSecurityValidator;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.hint.RuntimeHints;
@@ -107,17 +104,6 @@ class ProtobufAndAvroTest {
     }
 
     private final PayloadConverters converters = Converters.withBeans();
-
-    @BeforeAll
-    static void trustTheRecord() {
-        ClassSecurityValidator.setGlobal(
-                ClassSecurityValidator.composite(ClassSecurityValidator.DEFAULT, type -> type == Stock.class));
-    }
-
-    @AfterAll
-    static void restoreTrust() {
-        ClassSecurityValidator.setGlobal(ClassSecurityValidator.DEFAULT);
-    }
 
     private static PayloadConverters knowing(Schema schema) {
         SchemaStore.Cache store = new SchemaStore.Cache();
