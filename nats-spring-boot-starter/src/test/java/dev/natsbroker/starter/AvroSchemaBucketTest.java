@@ -143,11 +143,13 @@ class AvroSchemaBucketTest extends AvroApplications {
     }
 
     @Test
-    void shouldStartARegisteredReceiverAgainAfterABreakThatWasChosen() {
+    void shouldStartOnlyTheNewReceiverAfterABreakThatWasChosen() {
         start(sends(V2.class));
         start(sends(CountAsText.class), "nats.avro.compatibility=none");
 
-        assertThat(start(ReceiverOfV2.class).isRunning()).isTrue();
+        assertThat(start(ReceiverOfText.class).isRunning()).isTrue();
+        assertThatThrownBy(() -> start(ReceiverOfV2.class))
+                .hasStackTraceContaining("written as string and read as int");
     }
 
     @Test

@@ -2,11 +2,13 @@ package dev.natsbroker.autoconfigure.health;
 
 import dev.natsbroker.autoconfigure.client.ApplicationPermissions;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
+import dev.natsbroker.spring.avro.SchemaRegistration;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -19,8 +21,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.health.autoconfigure.contributor.CompositeHealthContributorConfiguration;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthContributor;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 /**
  * Auto-configuration for the health of connections and their listeners: a single indicator, or one per connection under its name.
@@ -63,5 +68,20 @@ public final class NatsHealthContributorAutoConfiguration
     HealthContributor natsHealthContributor(NatsConnections connections) {
         return createContributor(connections.getAll().stream()
                 .collect(Collectors.toMap(NatsConnectionFactory::getName, Function.identity())));
+    }
+
+    /** Down while a schema is refused that could not be checked at the start. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.apache.avro.Schema")
+    @ConditionalOnBean(SchemaRegistration.class)
+    static class Schemas {
+        @Bean
+        @ConditionalOnMissingBean(name = "natsSchemasHealthIndicator")
+        HealthIndicator natsSchemasHealthIndicator(SchemaRegistration registration) {
+            return () -> {
+                List<String> refusals = registration.refusals();
+                return (refusals.isEmpty() ? Health.up() : Health.down().withDetail("refused", refusals)).build();
+            };
+        }
     }
 }

@@ -13,13 +13,20 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaNormalization;
+import org.apache.avro.specific.SpecificData;
+import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ConcurrentReferenceHashMap;
+import org.springframework.util.ConcurrentReferenceHashMap.ReferenceType;
 
 /**
  * Registers and finds schemas in a bucket, and remembers both. An absence is not remembered, so invented fingerprints take no memory. No lock
@@ -49,8 +56,24 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
     private final Settings settings;
     private final SchemaBucket bucket;
     private final Registrar registrar;
-    private final Set<Schema> registered = ConcurrentHashMap.newKeySet();
     private final Map<Long, Schema> found = new ConcurrentHashMap<>();
+
+    /** What this application sends, by the id of its version. A forwarded schema has only its fingerprint. */
+    private final Map<String, Schema> registered = new ConcurrentHashMap<>();
+
+    /** The keys of schemas in {@link #registered}. By instance, because {@code Schema.equals} ignores aliases and the defaults of enums. */
+    private final Map<Schema, String> ids = new ConcurrentReferenceHashMap<>(16, ReferenceType.WEAK) {
+        @Override
+        protected int getHash(@Nullable Object schema) {
+            return System.identityHashCode(schema);
+        }
+    };
+
+    /** Those of {@link #found} that have come from the bucket. */
+    private final Map<Long, Schema> fetched = new ConcurrentHashMap<>();
+
+    /** The schemas of receivers that have started without having passed their check. */
+    private final Set<Schema> unconfirmed = ConcurrentHashMap.newKeySet();
 
     /** The fingerprints of local schemas that are used without the bucket's version of them. */
     private final Set<Long> unchecked = ConcurrentHashMap.newKeySet();
@@ -63,7 +86,8 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
         this.connections = connections;
         this.settings = settings;
         this.bucket = new SchemaBucket(connections, settings.bucket());
-        this.registrar = new Registrar(bucket, settings.compatibility(), settings.register());
+        this.registrar = new Registrar(
+                bucket, new CompatibilityRules(settings.compatibility(), bucket.toString()), settings.register());
     }
 
     NatsClock clock() {
@@ -76,14 +100,52 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
 
     @Override
     public void register(Schema schema) {
-        if (!registered.contains(schema)) {
+        String id = idOf(schema);
+        if (!registered.containsKey(id)) {
             ask("Schema " + schema.getFullName() + " cannot be registered", () -> {
                 openToSend();
-                registrar.register(schema);
+                registrar.register(schema, isForwarded(schema));
             });
             found.putIfAbsent(SchemaNormalization.parsingFingerprint64(schema), schema);
-            registered.add(schema);
+            registered.put(id, schema);
         }
+    }
+
+    private String idOf(Schema schema) {
+        String id = ids.get(schema);
+        if (id == null) {
+            id = isForwarded(schema) ? SchemaBucket.keyOf(schema) : VersionIds.of(schema);
+            ids.put(schema, id);
+        }
+        return id;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal schema may be the application's own
+    private boolean isForwarded(Schema schema) {
+        return fetched.get(SchemaNormalization.parsingFingerprint64(schema)) == schema;
+    }
+
+    /** The versions of all records in the bucket, by full name, the oldest first. */
+    public Map<String, List<SchemaVersion>> versions() {
+        Map<String, List<SchemaVersion>> all = new TreeMap<>();
+        ifBucketExists(() -> bucket.records()
+                .forEach(record -> all.put(record, registrar.historyOf(record).all())));
+        return all;
+    }
+
+    /**
+     * Retires a version. A sender that still uses it registers it again, as a new version.
+     *
+     * @throws IllegalArgumentException if the record has no such version, or this application only checks schemas
+     */
+    public void retire(String record, String id) {
+        try {
+            registrar.retire(record, id);
+        } catch (BucketNotFoundException missing) {
+            throw new IllegalArgumentException("There is no " + bucket + ", and so no version to retire", missing);
+        }
+        registered.remove(id);
+        log.info("Version {} of {} in {} is retired", id, record, bucket);
     }
 
     private StreamInfo openToSend() {
@@ -107,15 +169,28 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
         return info;
     }
 
-    /** Checks the bucket, and the schemas of a receiver. A receiver can be deployed before the sender that creates the bucket. */
-    void checkReaders(List<Schema> readers) {
-        if (readers.isEmpty() && connections.isUnused()) {
-            return;
+    /** Fails if the bucket can lose schemas. It opens no connection that the application does not need. */
+    void checkBucket() {
+        if (!connections.isUnused()) {
+            ifBucketExists(() -> bucket.requireLasting(bucket.info().getConfiguration()));
         }
-        ask("Schemas cannot be checked", () -> {
+    }
+
+    /** Returns the check of a receiver's class. Until that has passed, messages wait if the class cannot read their version. */
+    Runnable checkOf(SpecificRecord receiver) {
+        Schema reader = SpecificData.getForClass(receiver.getClass()).getSchema(receiver.getClass());
+        unconfirmed.add(reader);
+        return () -> {
+            ifBucketExists(() -> registrar.checkReader(receiver.getSchema()));
+            unconfirmed.remove(reader);
+        };
+    }
+
+    /** A receiver can be deployed before the sender that creates the bucket. */
+    private void ifBucketExists(Runnable requests) {
+        ask("Schemas cannot be read", () -> {
             try {
-                bucket.requireLasting(bucket.info().getConfiguration());
-                readers.forEach(registrar::checkReader);
+                requests.run();
             } catch (BucketNotFoundException missing) {
                 log.info("There is no {} yet; the first sender creates it", bucket);
             }
@@ -149,11 +224,16 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
         }
     }
 
-    private void registerAgain(Schema schema) {
+    /** Only a send brings a retired version back. */
+    private void registerAgain(String id, Schema schema) {
         try {
-            registrar.register(schema);
+            if (registrar.isRetired(schema)) {
+                registered.remove(id);
+            } else {
+                registrar.register(schema, isForwarded(schema));
+            }
         } catch (PayloadConversionException refused) {
-            registered.remove(schema);
+            registered.remove(id);
             log.error("{} is no longer sent, because the bucket has changed", schema.getFullName(), refused);
         }
     }
@@ -162,9 +242,21 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
     public @Nullable Schema findWriter(long fingerprint, @Nullable Schema local, @Nullable Schema reader) {
         Schema writer = local == null ? find(fingerprint) : findOr(fingerprint, local);
         if (writer != null && reader != null) {
-            registrar.requireSameLogicalTypes(reader, writer);
+            if (unconfirmed.contains(reader) && SchemaCompatibility.schemaNameEquals(reader, writer)) {
+                waitUnlessReadable(reader, writer);
+            }
+            registrar.rules().requireSameLogicalTypes(reader, writer);
         }
         return writer;
+    }
+
+    /** Such a receiver would not have started if the bucket had answered, so it must not give the message up. */
+    private void waitUnlessReadable(Schema reader, Schema writer) {
+        try {
+            registrar.rules().checkReader(reader, List.of(new SchemaVersion(VersionIds.of(writer), writer, false)));
+        } catch (PayloadConversionException refused) {
+            throw new SchemaUnavailableException(String.valueOf(refused.getMessage()), null);
+        }
     }
 
     private @Nullable Schema find(long fingerprint) {
@@ -211,6 +303,7 @@ public final class BucketSchemaRegistry implements SchemaRegistry {
         if (schema == null) {
             schema = bucket.schemaIn(bucket.get(SchemaBucket.keyOf(fingerprint)));
             if (schema != null) {
+                schema = Objects.requireNonNullElse(fetched.putIfAbsent(fingerprint, schema), schema);
                 found.put(fingerprint, schema);
             }
         }

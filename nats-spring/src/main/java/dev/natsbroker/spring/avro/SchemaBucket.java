@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
@@ -39,8 +40,10 @@ import org.jspecify.annotations.Nullable;
  * The entries of a schema bucket. Other languages and the console read them, so their format stays:
  *
  * <pre>
- * 8f5c393f1ad57572       a schema as JSON; the key is bytes 2 to 9 of a payload in hex, which are its fingerprint
- * versions.shop.Order    the keys of that record's schemas, one in each line, the oldest first
+ * 8f5c393f1ad57572           a schema as JSON; the key is bytes 2 to 9 of a payload in hex, which are its fingerprint
+ * versions.shop.Order        the fingerprints of that record's active versions, one in each line, the oldest first
+ * 8f5c393f1ad57572-0c41e7b2  the schema of the version with this id
+ * history.shop.Order         the ids of that record's versions in the same way, each perhaps followed by " retired"
  * </pre>
  *
  * Reads go to the stream's leader. A direct get may be answered by a replica that lacks an entry yet. Thread-safe.
@@ -49,6 +52,7 @@ final class SchemaBucket {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE_AFTER_SILENCE = Duration.ofSeconds(1);
     private static final Pattern NOT_IN_KEYS = Pattern.compile("[^A-Za-z0-9_.]");
+    private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{16}");
 
     /**
      * The value of a key.
@@ -58,7 +62,10 @@ final class SchemaBucket {
      */
     record Entry(String key, String text, long revision) {
         List<String> lines() {
-            return text.lines().toList();
+            return text.lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .toList();
         }
     }
 
@@ -88,12 +95,32 @@ final class SchemaBucket {
         return keyOf(SchemaNormalization.parsingFingerprint64(schema));
     }
 
-    Entry versionsOf(String record) {
-        return get("versions."
-                + NOT_IN_KEYS
-                        .matcher(record)
-                        .replaceAll(found ->
-                                "=" + HexFormat.of().formatHex(found.group().getBytes(UTF_8))));
+    Entry fingerprintsOf(String record) {
+        return get("versions." + escape(record));
+    }
+
+    Entry historyOf(String record) {
+        return get("history." + escape(record));
+    }
+
+    private static String escape(String record) {
+        return NOT_IN_KEYS
+                .matcher(record)
+                .replaceAll(
+                        found -> "=" + HexFormat.of().formatHex(found.group().getBytes(UTF_8)));
+    }
+
+    /** The full names of all records. Unlike a listing of keys, this needs no permission to create a consumer. */
+    List<String> records() {
+        String prefix = NatsKeyValueUtil.toKeyPrefix(name);
+        StreamInfo info = ask("STREAM.INFO.", "{\"subjects_filter\":\"" + prefix + "*\"}", StreamInfo::new);
+        return info.getStreamState().getSubjects().stream()
+                .map(subject -> subject.getName().substring(prefix.length()))
+                .filter(FINGERPRINT.asMatchPredicate())
+                .flatMap(key -> Stream.ofNullable(schemaIn(get(key))))
+                .map(Schema::getFullName)
+                .distinct()
+                .toList();
     }
 
     Entry get(String key) {
@@ -121,7 +148,7 @@ final class SchemaBucket {
         } catch (RuntimeException e) {
             throw new NatsException(damaged + e.getMessage(), e);
         }
-        if (!keyOf(schema).equals(entry.key())) {
+        if (!keyOf(schema).equals(VersionIds.fingerprintIn(entry.key()))) {
             throw new NatsException(damaged + "its schema has the fingerprint " + keyOf(schema));
         }
         return schema;

@@ -79,7 +79,7 @@ final class SchemaChanges {
             for (Incompatibility found : incompatibilities(reader, writer)) {
                 if (found.getType() == SchemaCompatibility.SchemaIncompatibilityType.MISSING_ENUM_SYMBOLS) {
                     structure.add("field '" + path + "' can have the symbols " + found.getMessage()
-                            + ", which the reader's enum lacks; an enum needs a default before it gets new symbols");
+                            + ", which the reader's enum lacks, and that enum has no default");
                 } else {
                     cannotRead(path, reader, writer);
                 }
@@ -140,7 +140,7 @@ final class SchemaChanges {
     }
 
     /** From the properties, because {@code getLogicalType} is null for a type that this JVM does not know. Empty for none. */
-    private static String logicalTypeOf(Schema schema) {
+    static String logicalTypeOf(Schema schema) {
         String name = Objects.requireNonNullElse(schema.getProp("logicalType"), "");
         return name.equals("decimal")
                 ? "decimal(" + schema.getObjectProp("precision") + ", "

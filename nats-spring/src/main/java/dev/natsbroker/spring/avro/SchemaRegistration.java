@@ -2,18 +2,27 @@ package dev.natsbroker.spring.avro;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.config.ListenerOperation;
+import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import dev.natsbroker.spring.support.converter.ReceiverCheck;
 import dev.natsbroker.spring.support.converter.SchemaRegistry;
 import dev.natsbroker.spring.topology.TopologyProvisioner;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
-import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,9 +34,9 @@ import org.springframework.util.Assert;
 /**
  * Registers the classes that an application is known to send when it starts, checks those that it receives, and then keeps its schemas in the
  * bucket. A refused schema fails the start. If the bucket does not answer, the start goes on, as it does for declared streams; that is safe,
- * because the converter writes no record before its schema is registered.
+ * because the converter writes no record before its schema is registered, and an unchecked receiver gives up no version that it cannot read.
  */
-public final class SchemaRegistration implements SmartLifecycle {
+public final class SchemaRegistration implements SmartLifecycle, ReceiverCheck {
     private static final Logger log = LoggerFactory.getLogger(SchemaRegistration.class);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -36,6 +45,11 @@ public final class SchemaRegistration implements SmartLifecycle {
     private final List<Class<?>> listed;
     private final Supplier<List<ListenerOperation>> listeners;
     private final Duration wait;
+
+    /** The checks and registrations that the bucket has not answered at the start, until they succeed. */
+    private final Queue<Runnable> postponed = new ConcurrentLinkedQueue<>();
+
+    private final Map<Runnable, String> refusals = new ConcurrentHashMap<>();
 
     private volatile @Nullable Future<?> background;
 
@@ -73,21 +87,20 @@ public final class SchemaRegistration implements SmartLifecycle {
 
     @Override
     public void start() {
-        List<Schema> sent = new ArrayList<>();
-        List<Schema> received = new ArrayList<>();
-        listed.forEach(type -> addSchemaOf(type, sent));
+        Set<Class<?>> sent = new LinkedHashSet<>(listed);
+        Set<Class<?>> received = new LinkedHashSet<>();
         for (ListenerOperation listener : listeners.get()) {
-            addSchemaOf(listener.signature().payload(), received);
+            addRecordOf(listener.signature().payload(), received);
             if (sendsResults(listener)) {
-                addSchemaOf(listener.signature().result(), sent);
+                addRecordOf(listener.signature().result(), sent);
             }
         }
-        Runnable declared = () -> {
-            registry.checkReaders(received);
-            sent.forEach(registry::register);
-        };
-        Runnable left = isDoneInTime(declared) ? null : declared;
-        FutureTask<Boolean> task = new FutureTask<>(() -> keepRegistered(left), true);
+        List<Runnable> steps = new ArrayList<>();
+        received.forEach(type -> steps.add(registry.checkOf(instanceOf(type))));
+        steps.add(registry::checkBucket);
+        sent.forEach(type -> steps.add(() -> registry.register(instanceOf(type).getSchema())));
+        runOrPostpone(steps);
+        FutureTask<Boolean> task = new FutureTask<>(this::keepRegistered, true);
         background = task;
         registry.clock().execute("nats-avro-schemas", task);
     }
@@ -98,37 +111,75 @@ public final class SchemaRegistration implements SmartLifecycle {
                 || listener.source() instanceof ListenerOperation.FromService;
     }
 
-    /** From an instance, as the converter takes it. */
-    private void addSchemaOf(@Nullable Type type, List<Schema> schemas) {
+    private void addRecordOf(@Nullable Type type, Set<Class<?>> records) {
         if (type instanceof Class<?> raw && isSentAsAvro(raw)) {
-            schemas.add(((SpecificRecord) BeanUtils.instantiateClass(raw)).getSchema());
+            records.add(raw);
         }
     }
 
-    private boolean isDoneInTime(Runnable declared) {
+    /** The converter takes the schema from an instance too. */
+    private static SpecificRecord instanceOf(Class<?> type) {
+        return (SpecificRecord) BeanUtils.instantiateClass(type);
+    }
+
+    @Override
+    public void checkReceiver(Type payload) {
+        if (payload instanceof ParameterizedType wrapper) {
+            List.of(wrapper.getActualTypeArguments()).forEach(this::checkReceiver);
+        } else if (payload instanceof WildcardType wildcard) {
+            checkReceiver(wildcard.getUpperBounds()[0]);
+        } else if (payload instanceof Class<?> raw && isSentAsAvro(raw)) {
+            runOrPostpone(List.of(registry.checkOf(instanceOf(raw))));
+        }
+    }
+
+    /** What would have failed the start if the bucket had answered in time, and still applies. */
+    public List<String> refusals() {
+        return refusals.values().stream().distinct().sorted().toList();
+    }
+
+    /** The start waits for the bucket only once. */
+    private void runOrPostpone(List<Runnable> steps) {
         long deadline = registry.clock().deadlineAfter(wait);
+        for (Runnable step : steps) {
+            if (!postponed.isEmpty() || !isDoneBy(deadline, step)) {
+                postponed.add(step);
+            }
+        }
+    }
+
+    private boolean isDoneBy(long deadline, Runnable step) {
         while (true) {
             try {
-                declared.run();
+                step.run();
                 return true;
             } catch (SchemaUnavailableException e) {
                 if (registry.clock().hasPassed(deadline) || !pause(PAUSE)) {
-                    log.warn("Avro schemas are registered in the background, and not sent before: {}", e.getMessage());
+                    log.warn(
+                            "Avro schemas are checked and registered in the background, and not sent before: {}",
+                            e.getMessage());
                     return false;
                 }
             }
         }
     }
 
-    private void keepRegistered(@Nullable Runnable declared) {
-        Runnable left = declared;
+    private void keepRegistered() {
         Future<?> own = background;
         while (pause(registry.restoreInterval()) && own != null && !own.isCancelled()) {
             succeeds(registry::restore);
             succeeds(registry::findUnchecked);
-            if (left != null && succeeds(left)) {
-                left = null;
-            }
+            postponed.removeIf(step -> succeeds(() -> runAndNoteRefusal(step)));
+        }
+    }
+
+    private void runAndNoteRefusal(Runnable step) {
+        try {
+            step.run();
+            refusals.remove(step);
+        } catch (PayloadConversionException refused) {
+            refusals.put(step, String.valueOf(refused.getMessage()));
+            throw refused;
         }
     }
 

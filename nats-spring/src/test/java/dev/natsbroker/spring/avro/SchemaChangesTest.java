@@ -58,7 +58,7 @@ class SchemaChangesTest {
             'long'                                                   | 'int'                                          |
             'int'                                                    | 'long'                                         | 'Order.x' is written as long and read as int
             ['null','int']                                           | ['null','int','string']                        | written as string and read as [null, int]
-            {'type':'enum','name':'E','symbols':['A']}               | {'type':'enum','name':'E','symbols':['A','B']} | [B], which the reader's enum lacks; an enum needs a default
+            {'type':'enum','name':'E','symbols':['A']}               | {'type':'enum','name':'E','symbols':['A','B']} | [B], which the reader's enum lacks, and that enum has no default
             {'type':'enum','name':'E','symbols':['A'],'default':'A'} | {'type':'enum','name':'E','symbols':['A','B']} |
             {'type':'fixed','name':'F','size':4}                     | {'type':'fixed','name':'F','size':8}           | F of 8 bytes and read as F of 4 bytes
             ['null',{'type':'record','name':'L','fields':[{'name':'a','type':'int'}]}] | {'type':'record','name':'L','fields':[]} | 'Order.x.a' is not written, and has no default

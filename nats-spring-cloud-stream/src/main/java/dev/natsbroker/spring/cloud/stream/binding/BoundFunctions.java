@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.cloud.stream.binding;
 
+import dev.natsbroker.spring.support.converter.ReceiverCheck;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,20 @@ public record BoundFunctions(ApplicationContext context) {
                         application().getBean(FunctionCatalog.class).lookup(function.getFunctionDefinition())
                                         instanceof FunctionInvocationWrapper found
                                 && found.isOutputTypePublisher());
+    }
+
+    /** Fails if the function of an input binding takes an Avro record that cannot read a registered version. */
+    public void checkInput(String input) {
+        ReceiverCheck check = application().getBeanProvider(ReceiverCheck.class).getIfAvailable();
+        if (check == null) {
+            return;
+        }
+        functions().filter(function -> function.getInputs().contains(input)).forEach(function -> {
+            if (application().getBean(FunctionCatalog.class).lookup(function.getFunctionDefinition())
+                    instanceof FunctionInvocationWrapper found) {
+                check.checkReceiver(Objects.requireNonNullElse(found.getInputType(), Object.class));
+            }
+        });
     }
 
     /** The common properties of all bindings; null if the binder runs without the rest of Spring Cloud Stream. */

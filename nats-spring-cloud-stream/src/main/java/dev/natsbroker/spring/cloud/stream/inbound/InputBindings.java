@@ -14,6 +14,7 @@ import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
+import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,12 +100,26 @@ public final class InputBindings {
 
     private InboundAdapter newAdapter(InputDestination destination, ConsumerProperties properties) {
         @Nullable String binding = properties.getBindingName();
+        if (binding != null) {
+            checkInput(binding);
+        }
         return new InboundAdapter(
                 registry,
                 factory,
                 binding == null ? destination.name() : binding,
                 functions.outputsOf(binding),
                 problems);
+    }
+
+    /** Spring Cloud Stream only logs a binding that fails, and tries it again. */
+    private void checkInput(String binding) {
+        try {
+            functions.checkInput(binding);
+            problems.set(binding, null);
+        } catch (PayloadConversionException refused) {
+            problems.set(binding, refused.getMessage());
+            throw refused;
+        }
     }
 
     private static void addCoreListeners(
