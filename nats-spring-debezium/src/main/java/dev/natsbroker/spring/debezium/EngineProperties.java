@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.debezium.catalog.CapturedRowsQuery;
 import dev.natsbroker.spring.debezium.decoding.Decoding;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,15 @@ final class EngineProperties {
     private static final Map<String, String> POSTGRESQL_DEFAULTS = Map.ofEntries(
             Map.entry("plugin.name", "pgoutput"),
             Map.entry("slot.retry.delay.ms", "1000"),
+            // DefaultPublication creates it.
+            Map.entry("publication.autocreate.mode", "disabled"),
+            // Debezium ignores it before PostgreSQL 17, and on a standby.
+            Map.entry("slot.failover", "true"),
+            // Debezium holds 8,192 rows in its queue, and the driver 10,240, however wide they are.
+            Map.entry("max.queue.size.in.bytes", "16777216"),
+            Map.entry("snapshot.fetch.size", "32"),
+            Map.entry("snapshot.query.mode", "custom"),
+            Map.entry("snapshot.query.mode.custom.name", CapturedRowsQuery.NAME),
             Map.entry("include.unknown.datatypes", "true"),
             // Or the changes of a partitioned table would have the names of its partitions, and be filtered out.
             Map.entry("publish.via.partition.root", "true"),

@@ -5,6 +5,8 @@ import dev.natsbroker.spring.debezium.catalog.Catalog;
 import dev.natsbroker.spring.debezium.catalog.Connections;
 import dev.natsbroker.spring.debezium.catalog.DefaultPublication;
 import dev.natsbroker.spring.debezium.catalog.Selection;
+import dev.natsbroker.spring.debezium.catalog.SystemIdentifier;
+import dev.natsbroker.spring.debezium.catalog.SystemIdentifier.Identity;
 import io.debezium.config.Configuration;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
@@ -15,25 +17,21 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the database of a source about itself, with the connector's login. Thread-safe; each call opens a connection. */
 final class PostgresDatabase {
+    private static final Logger log = LoggerFactory.getLogger(PostgresDatabase.class);
     private static final Duration LOG_TIMEOUT = Duration.ofMinutes(15);
 
-    /** A standby has no current log file, and a primary's last checkpoint may be from before its promotion. */
     private static final String FACTS = """
-            SELECT 'database ''' || current_database() || ''' in PostgreSQL system ' || (pg_control_system()).system_identifier,
-                   CASE WHEN pg_is_in_recovery() THEN upper(lpad(to_hex((pg_control_checkpoint()).timeline_id), 8, '0'))
-                        ELSE left(pg_walfile_name(log.lsn), 8) END,
-                   log.lsn - '0/0',
-                   current_setting('wal_level'),
-                   slot.slot_name IS NOT NULL,
-                   slot.confirmed_flush_lsn - '0/0',
-                   log.lsn - slot.restart_lsn,
-                   slot.restart_lsn IS NULL AND slot.confirmed_flush_lsn IS NOT NULL,
-                   pg_is_in_recovery(),
-                   pg_postmaster_start_time()
-            FROM (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END) log (lsn)
+            SELECT wal_level, pg_is_in_recovery() AS standby, pg_postmaster_start_time() AS started,
+                   slot.slot_name IS NOT NULL AS slot,
+                   slot.confirmed_flush_lsn - '0/0' AS confirmed,
+                   slot.restart_lsn - '0/0' AS restart,
+                   slot.restart_lsn IS NULL AND slot.confirmed_flush_lsn IS NOT NULL AS invalid
+            FROM current_setting('wal_level') wal_level
             LEFT JOIN pg_replication_slots slot ON slot.slot_name = ?
             """;
 
@@ -70,6 +68,7 @@ final class PostgresDatabase {
     }
 
     private final Connections connections;
+    private final SystemIdentifier identifier;
     private final Selection selection;
     private final DefaultPublication publication;
 
@@ -82,6 +81,7 @@ final class PostgresDatabase {
         }
         Configuration connector = Configuration.from(engine.toProperties());
         this.connections = new Connections(connector);
+        this.identifier = new SystemIdentifier(connections);
         this.selection = new Selection(connector);
         this.publication = new DefaultPublication(
                 connections, selection, engine.hasDefaultPublication(), engine.heartbeatInterval());
@@ -105,18 +105,21 @@ final class PostgresDatabase {
 
     private Facts factsIn(ResultSet row) throws SQLException {
         row.next();
-        if (!row.getString(4).equals("logical")) {
-            throw new NatsException("PostgreSQL at " + address() + " has wal_level = " + row.getString(4)
+        if (!row.getString("wal_level").equals("logical")) {
+            throw new NatsException("PostgreSQL at " + address() + " has wal_level = " + row.getString("wal_level")
                     + "; set it to logical, and restart it");
         }
-        Slot slot = row.getBoolean(5) ? new Slot(row.getLong(6), row.getLong(7), row.getBoolean(8)) : null;
+        Identity identity = identifier.identify(row.getStatement().getConnection());
+        long retained = row.getLong("restart") == 0 ? 0 : identity.end() - row.getLong("restart");
         return new Facts(
-                row.getString(1),
-                row.getString(2),
-                row.getLong(3),
-                row.getBoolean(9),
-                row.getTimestamp(10).toInstant(),
-                slot);
+                identity.database(),
+                identity.timeline(),
+                identity.end(),
+                row.getBoolean("standby"),
+                row.getTimestamp("started").toInstant(),
+                row.getBoolean("slot")
+                        ? new Slot(row.getLong("confirmed"), retained, row.getBoolean("invalid"))
+                        : null);
     }
 
     /** Unlike the end of the written log, it is also behind the commits that have not waited for the disk. */
@@ -163,8 +166,16 @@ final class PostgresDatabase {
     /** Whether the slot shows no transaction that ends at this LSN and was committed before that time. Nobody may be reading the slot. */
     boolean lacksCommit(String lsn, Instant before) {
         Reader<Boolean> isFound = rows -> rows.next() && !isCommitAfter(ByteBuffer.wrap(rows.getBytes(1)), before);
-        return selection.usesPublication()
-                && !queryWithin(LOG_TIMEOUT, RECORD_AT, isFound, slotName(), lsn, publicationName(), lsn);
+        try {
+            return selection.usesPublication()
+                    && !queryWithin(LOG_TIMEOUT, RECORD_AT, isFound, slotName(), lsn, publicationName(), lsn);
+        } catch (NatsException e) {
+            if (!Connections.isRefusal(e.getCause())) {
+                throw e;
+            }
+            log.warn("A restore of the database at its last restart cannot be ruled out: {}", e.getMessage());
+            return false;
+        }
     }
 
     private static boolean isCommitAfter(ByteBuffer record, Instant time) {

@@ -8,14 +8,19 @@ import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.util.ClassUtils;
 
 /** Connects to the database of a source, with the connector's login. Thread-safe; each call opens a connection. */
 public final class Connections {
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Set<String> REFUSALS = Set.of("42501", "42883", "0A000");
 
     /** What is done with a connection. */
     public interface Work<T> {
@@ -45,8 +50,24 @@ public final class Connections {
         }
     }
 
+    /** Whether a function is forbidden, missing or not supported. */
+    public static boolean isRefusal(@Nullable Throwable failure) {
+        return failure instanceof SQLException e && REFUSALS.contains(String.valueOf(e.getSQLState()));
+    }
+
     Connection open(Duration timeout) throws SQLException {
+        return openWith(Map.of(), timeout);
+    }
+
+    Connection openForReplication() throws SQLException {
+        return openWith(
+                Map.of("replication", "database", "assumeMinServerVersion", "9.4", "preferQueryMode", "simple"),
+                TIMEOUT);
+    }
+
+    private Connection openWith(Map<String, String> options, Duration timeout) throws SQLException {
         Properties login = jdbc.asProperties();
+        login.putAll(options);
         login.setProperty("PGDBNAME", jdbc.getDatabase());
         login.putIfAbsent("loginTimeout", String.valueOf(TIMEOUT.toSeconds()));
         login.putIfAbsent("socketTimeout", String.valueOf(timeout.toSeconds()));

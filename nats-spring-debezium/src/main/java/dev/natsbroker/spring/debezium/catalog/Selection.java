@@ -180,7 +180,7 @@ public final class Selection {
                 .orElse("create the table, or remove the entry");
     }
 
-    private static TableId idOf(Table table) {
+    static TableId idOf(Table table) {
         return new TableId(null, table.schema(), table.name());
     }
 

@@ -69,7 +69,8 @@ record TableChecks(Table table, Schema schema, Selection selection) {
 
     private Stream<String> generatedColumns() {
         return selection.columnsOf(table).stream()
-                .filter(Column::isGenerated)
+                .filter(column ->
+                        column.isGenerated() && !selection.keyOf(table).contains(column))
                 .map(column -> "The generated column %s is in the snapshot, but in no change; %s"
                         .formatted(table.idsOf(List.of(column)), howToLeaveOut(column)));
     }
