@@ -14,7 +14,7 @@ declare -A modules_of_suite=(
 suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
 # shellcheck disable=SC2034 # for the scripts that include this
-external=(scripts site alerts "${suites[@]}" newest-jdk archives launcher sample-script javascript-client status-page browser console chart image faults)
+external=(scripts site alerts "${suites[@]}" newest-jdk newest-postgres archives launcher sample-script javascript-client status-page browser console chart image faults)
 
 # Prints JUnit's expression for the slow tests that have none of those tags.
 without_tags() {
@@ -56,6 +56,7 @@ inputs_of() {
     samples) own=(samples/pom.xml nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
     helm) own=("$engine"/{config,monitoring}) ;;
     newest-jdk) own=("${server[@]}" "$app/test/java" {"$engine","$engine_tests"}/{transport,runtime,lane,auth} '*/broker/disk/*' '*/NatsListenersConfiguration*') ;;
+    newest-postgres) own=(nats-spring-debezium "$starter/change" "$bench/*/Postgres.java") ;;
     archives) own=("${server[@]}" "$app/assembly" nats-console/{build.xml,package-lock.json,vite.config.ts}) ;;
     launcher) own=("${server[@]}") ;;
     sample-script) own=(samples/{run,pom.xml,exactly-once/pom.xml,exactly-once/src/main}) ;;
