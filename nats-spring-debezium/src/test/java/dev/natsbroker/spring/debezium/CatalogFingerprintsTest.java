@@ -88,6 +88,18 @@ class CatalogFingerprintsTest extends CatalogFixture {
     }
 
     @Test
+    void shouldChangeTheSelectionWhenRowsAreNoLongerMergedOrHidden() {
+        String[] properties = {createUser(), "message.key.columns=public.orders:code"};
+        run("ALTER TABLE orders DROP CONSTRAINT orders_code_key, ENABLE ROW LEVEL SECURITY");
+
+        for (String remedy : List.of("CREATE UNIQUE INDEX ON orders (code)", "ALTER ROLE " + name + " BYPASSRLS")) {
+            String before = table("orders", properties).selection();
+            run(remedy);
+            assertThat(table("orders", properties).selection()).as(remedy).isNotEqualTo(before);
+        }
+    }
+
+    @Test
     void shouldStayThroughRoutineWork() throws Exception {
         run("CREATE PUBLICATION pub FOR TABLE orders, clicks, narrow, events WITH (publish_via_partition_root)");
         Map<String, CapturedTable> before = source().catalog().tables();

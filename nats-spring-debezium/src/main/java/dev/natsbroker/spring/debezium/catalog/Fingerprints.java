@@ -51,10 +51,12 @@ final class Fingerprints {
         return hash(parts);
     }
 
+    /** Also changes when the chosen key becomes unique, or the user comes to see all rows: the stream may lack some from before. */
     static String ofSelection(Table table, Selection selection) {
-        return hash(List.of(
-                selection.keyOf(table).stream().map(Column::name).toList(),
-                selection.columnsOf(table).stream().map(Column::name).toList()));
+        List<String> key = selection.keyOf(table).stream().map(Column::name).toList();
+        String keyIndex = table.indexes().stream().filter(index -> index.identifiesRows() && key.containsAll(index.columns())).findFirst().map(UniqueIndex::version).orElse("");
+        List<String> columns = selection.columnsOf(table).stream().map(Column::name).toList();
+        return hash(List.of(key, keyIndex, columns, table.access().hasHiddenRows()));
     }
 
     private static String hash(List<?> parts) {
