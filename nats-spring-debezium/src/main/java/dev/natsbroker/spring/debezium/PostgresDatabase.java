@@ -124,12 +124,14 @@ final class PostgresDatabase {
 
     /** Unlike the end of the written log, it is also behind the commits that have not waited for the disk. */
     long insertPosition() {
-        return query(
-                "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END - '0/0'",
-                row -> {
-                    row.next();
-                    return row.getLong(1);
-                });
+        Facts facts = facts();
+        if (facts.isStandby()) {
+            return facts.end();
+        }
+        return query("SELECT pg_current_wal_insert_lsn() - '0/0'", row -> {
+            row.next();
+            return row.getLong(1);
+        });
     }
 
     /** Creates the slot, unless there is one that is valid. That waits for all open transactions. */

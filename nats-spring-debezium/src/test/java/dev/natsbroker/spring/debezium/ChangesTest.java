@@ -146,13 +146,7 @@ class ChangesTest extends PostgresFixture {
                 ALTER TABLE orders ADD twice INT GENERATED ALWAYS AS (id * 2) STORED, ADD grid INT[][], ADD weights FLOAT8[]
                 """);
         Instance first = startAndCatchUp();
-        awaitDown(
-                first,
-                "[public.users.id]",
-                "[public.ranks.id]",
-                "[public.orders.twice]",
-                "[public.orders.grid]",
-                "[public.orders.weights]");
+        awaitDown(first, "[public.users.id]", "[public.ranks.id]", "[public.orders.twice]", "[public.orders.grid]");
         first.close();
 
         jdbc.execute(

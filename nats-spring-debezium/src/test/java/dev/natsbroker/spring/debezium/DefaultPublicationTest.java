@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -47,13 +49,14 @@ class DefaultPublicationTest extends CatalogFixture {
         assertThat(published()).containsOnly("orders", "signals", "beats");
     }
 
-    @Test
-    void shouldAddALockedTableLater() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(strings = {"LOCK orders_a", "INSERT INTO orders_a VALUES (1)"})
+    void shouldAddATableAfterTheTransactionsThatChangeIt(String change) throws SQLException {
         source(ORDERS).maintainPublication();
         run("CREATE TABLE orders_a (n INT); CREATE TABLE orders_b (n INT)");
         try (Connection migration = jdbc.getDataSource().getConnection();
                 Statement statement = migration.createStatement()) {
-            statement.execute("BEGIN; LOCK orders_a");
+            statement.execute("BEGIN; " + change);
             source(ORDERS).maintainPublication();
             statement.execute("COMMIT");
         }

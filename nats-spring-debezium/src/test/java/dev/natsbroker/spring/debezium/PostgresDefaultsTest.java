@@ -60,6 +60,7 @@ class PostgresDefaultsTest extends CatalogFixture {
                 .usingRecursiveComparison()
                 .ignoringFields("end")
                 .isEqualTo(source().facts());
+        assertThat(source(user).insertPosition()).isPositive();
         assertThat(source(user).lacksCommit("0/1", Instant.EPOCH)).isFalse();
         startAndCatchUp("properties." + user).close();
 

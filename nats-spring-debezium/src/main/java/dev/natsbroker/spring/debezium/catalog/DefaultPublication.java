@@ -32,6 +32,9 @@ public final class DefaultPublication {
     /** A little longer than autovacuum takes to give way. Writers do not queue behind this lock. */
     private static final String LOCK_TIMEOUT = "SET LOCAL lock_timeout = '1500ms'; ";
 
+    /** What an open transaction has written before would be in no change, and in no resync that begins before its commit. Writers do queue behind this lock. */
+    private static final String AWAIT_WRITERS = "; SET LOCAL lock_timeout = '500ms'; LOCK %s IN SHARE MODE";
+
     /** How long an operator has, in heartbeats, to create a publication that was dropped. */
     private static final int GRACE_HEARTBEATS = 3;
 
@@ -93,7 +96,7 @@ public final class DefaultPublication {
 
     private void add(Table table) {
         try {
-            execute(addition(table, selection));
+            execute(addition(table, selection) + AWAIT_WRITERS.formatted(table.sql()));
         } catch (SQLException e) {
             warnOnce("The table %s cannot be added to the publication '%s' yet: %s"
                     .formatted(table.id(), selection.publicationName(), e.getMessage()));

@@ -54,8 +54,13 @@ final class Fingerprints {
     /** Also changes when the chosen key becomes unique, or the user comes to see all rows: the stream may lack some from before. */
     static String ofSelection(Table table, Selection selection) {
         List<String> key = selection.keyOf(table).stream().map(Column::name).toList();
-        String keyIndex = table.indexes().stream().filter(index -> index.identifiesRows() && key.containsAll(index.columns())).findFirst().map(UniqueIndex::version).orElse("");
-        List<String> columns = selection.columnsOf(table).stream().map(Column::name).toList();
+        String keyIndex = table.indexes().stream()
+                .filter(index -> index.identifiesRows() && key.containsAll(index.columns()))
+                .findFirst()
+                .map(UniqueIndex::version)
+                .orElse("");
+        List<String> columns =
+                selection.columnsOf(table).stream().map(Column::name).toList();
         return hash(List.of(key, keyIndex, columns, table.access().hasHiddenRows()));
     }
 

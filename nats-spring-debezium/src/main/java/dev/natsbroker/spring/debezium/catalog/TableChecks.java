@@ -11,7 +11,16 @@ import java.util.stream.Stream;
 /** Compares the storage, the columns and the privileges of a captured table with what is known to work. */
 record TableChecks(Table table, Schema schema, Selection selection) {
     List<String> problems() {
-        return Stream.of(inheritance(), foreignPartitions(), unlogged(), privileges(), rowSecurity(), types(), generatedColumns(), nestedArrays(), similarNames())
+        return Stream.of(
+                        inheritance(),
+                        foreignPartitions(),
+                        unlogged(),
+                        privileges(),
+                        rowSecurity(),
+                        types(),
+                        generatedColumns(),
+                        nestedArrays(),
+                        similarNames())
                 .flatMap(Function.identity())
                 .toList();
     }
@@ -19,21 +28,25 @@ record TableChecks(Table table, Schema schema, Selection selection) {
     private Stream<String> inheritance() {
         return schema.childrenOf(table).stream()
                 .filter(child -> !child.isPartition())
-                .map(child -> "The table %s shows the rows of %s, which inherits from it, but does not get their changes; run `ALTER TABLE %s NO INHERIT %s`, or capture only the tables that inherit"
-                        .formatted(table.id(), child.id(), child.sql(), table.sql()));
+                .map(child ->
+                        "The table %s shows the rows of %s, which inherits from it, but does not get their changes; run `ALTER TABLE %s NO INHERIT %s`, or capture only the tables that inherit"
+                                .formatted(table.id(), child.id(), child.sql(), table.sql()));
     }
 
     private Stream<String> foreignPartitions() {
-        return schema.withPartitions(table).flatMap(parent -> schema.childrenOf(parent).stream()
-                .filter(child -> child.isPartition() && child.isForeign())
-                .map(child -> "The changes of %s in its foreign partition %s are in no log; run `ALTER TABLE %s DETACH PARTITION %s`"
-                        .formatted(table.id(), child.id(), parent.sql(), child.sql())));
+        return schema.withPartitions(table)
+                .flatMap(parent -> schema.childrenOf(parent).stream()
+                        .filter(child -> child.isPartition() && child.isForeign())
+                        .map(child ->
+                                "The changes of %s in its foreign partition %s are in no log; run `ALTER TABLE %s DETACH PARTITION %s`"
+                                        .formatted(table.id(), child.id(), parent.sql(), child.sql())));
     }
 
     private Stream<String> unlogged() {
         return schema.withPartitions(table)
                 .filter(each -> !each.isLogged() && !each.isPartitioned())
-                .map(each -> "Changes of %s are in no log, because %s is unlogged; run `ALTER TABLE %s SET LOGGED`".formatted(table.id(), each.id(), each.sql()));
+                .map(each -> "Changes of %s are in no log, because %s is unlogged; run `ALTER TABLE %s SET LOGGED`"
+                        .formatted(table.id(), each.id(), each.sql()));
     }
 
     private Stream<String> privileges() {
@@ -44,12 +57,15 @@ record TableChecks(Table table, Schema schema, Selection selection) {
         if (!selection.usedColumnsOf(table).stream().allMatch(Column::isReadable)) {
             lacking.add("SELECT ON " + table.sql());
         }
-        return lacking.stream().map(privilege -> "The source may not read %s; run `GRANT %s TO %s`".formatted(table.id(), privilege, schema.server().user()));
+        return lacking.stream()
+                .map(privilege -> "The source may not read %s; run `GRANT %s TO %s`"
+                        .formatted(table.id(), privilege, schema.server().user()));
     }
 
     private Stream<String> rowSecurity() {
         return table.access().hasHiddenRows()
-                ? Stream.of("Row-level security can hide rows of %s from the source; run `ALTER ROLE %s BYPASSRLS`".formatted(table.id(), schema.server().user()))
+                ? Stream.of("Row-level security can hide rows of %s from the source; run `ALTER ROLE %s BYPASSRLS`"
+                        .formatted(table.id(), schema.server().user()))
                 : Stream.empty();
     }
 
@@ -57,19 +73,27 @@ record TableChecks(Table table, Schema schema, Selection selection) {
         return selection.usedColumnsOf(table).stream()
                 .filter(column -> !TrustedTypes.contains(column.type()) && !selection.vouchesFor(column.type()))
                 .map(column -> "The type %s of %s is not known to arrive intact; %s, or test it and add `%s: %s`"
-                        .formatted(column.type(), table.idsOf(List.of(column)), howToLeaveOut(column), Selection.TRUSTED_TYPES, column.type()));
+                        .formatted(
+                                column.type(),
+                                table.idsOf(List.of(column)),
+                                howToLeaveOut(column),
+                                Selection.TRUSTED_TYPES,
+                                column.type()));
     }
 
     private Stream<String> generatedColumns() {
         return selection.columnsOf(table).stream()
-                .filter(column -> column.isGenerated() && !selection.keyOf(table).contains(column))
-                .map(column -> "The generated column %s is in the snapshot, but in no change; %s".formatted(table.idsOf(List.of(column)), howToLeaveOut(column)));
+                .filter(column ->
+                        column.isGenerated() && !selection.keyOf(table).contains(column))
+                .map(column -> "The generated column %s is in the snapshot, but in no change; %s"
+                        .formatted(table.idsOf(List.of(column)), howToLeaveOut(column)));
     }
 
     private Stream<String> nestedArrays() {
         return selection.columnsOf(table).stream()
                 .filter(Column::isNestedArray)
-                .map(column -> "Debezium reads the array of arrays %s as nulls; %s".formatted(table.idsOf(List.of(column)), howToLeaveOut(column)));
+                .map(column -> "Debezium reads the array of arrays %s as nulls; %s"
+                        .formatted(table.idsOf(List.of(column)), howToLeaveOut(column)));
     }
 
     /** Debezium refuses to have both lists. */
@@ -82,9 +106,15 @@ record TableChecks(Table table, Schema schema, Selection selection) {
     private Stream<String> similarNames() {
         return table.columns().stream()
                 .collect(Collectors.groupingBy(column -> column.name().toLowerCase(Locale.ROOT)))
-                .values().stream()
+                .values()
+                .stream()
                 .filter(similar -> similar.size() > 1)
-                .map(similar -> "Debezium cannot tell the columns %s apart, whose names differ only by case; rename one, as in `ALTER TABLE %s RENAME %s TO column_%d`"
-                        .formatted(table.idsOf(similar), table.sql(), similar.get(1).sql(), similar.get(1).number()));
+                .map(similar ->
+                        "Debezium cannot tell the columns %s apart, whose names differ only by case; rename one, as in `ALTER TABLE %s RENAME %s TO column_%d`"
+                                .formatted(
+                                        table.idsOf(similar),
+                                        table.sql(),
+                                        similar.get(1).sql(),
+                                        similar.get(1).number()));
     }
 }
