@@ -114,8 +114,7 @@ final class CatalogReader {
 
     private Schema schema() throws SQLException {
         execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off");
-        Server server =
-                list(SERVER, CatalogReader::server, selection.slotName()).get(0);
+        Server server = list(SERVER, this::server, selection.slotName()).get(0);
         Map<Long, List<Column>> columns = byTable(COLUMNS, CatalogReader::column, includedOids());
         Map<Long, List<UniqueIndex>> indexes = byTable(INDEXES, CatalogReader::index);
         List<Table> tables = list(TABLES, row -> table(row, columns, indexes));
@@ -138,8 +137,9 @@ final class CatalogReader {
                 .collect(Collectors.joining(",", "{", "}"));
     }
 
-    private static Server server(ResultSet row) throws SQLException {
+    private Server server(ResultSet row) throws SQLException {
         return new Server(
+                connection.getMetaData().getDatabaseMajorVersion(),
                 row.getTimestamp("now").toInstant(),
                 row.getString("login"),
                 row.getBoolean("standby"),

@@ -135,12 +135,15 @@ public final class DefaultPublication {
                 .map(table -> "ONLY " + table.sql())
                 .collect(Collectors.joining(", "));
         String listed = tables.isEmpty() ? "" : " FOR TABLE " + tables;
-        return "CREATE PUBLICATION %s%s WITH (publish = '%s', publish_via_partition_root = %s)"
+        // Or PostgreSQL refuses updates in a table that has such a column and REPLICA IDENTITY FULL.
+        String generated = schema.server().majorVersion() >= 18 ? ", publish_generated_columns = stored" : "";
+        return "CREATE PUBLICATION %s%s WITH (publish = '%s', publish_via_partition_root = %s%s)"
                 .formatted(
                         selection.publicationName(),
                         selection.hasTableFilter() ? listed : " FOR ALL TABLES",
                         String.join(", ", selection.operations()),
-                        selection.isViaRoot());
+                        selection.isViaRoot(),
+                        generated);
     }
 
     static String addition(Table table, Selection selection) {

@@ -71,7 +71,7 @@ final class KeyChecks {
         List<Column> generated = key.stream().filter(Column::isGenerated).toList();
         if (!generated.isEmpty()) {
             return Optional.of(
-                    "The generated key columns %s are in no change; run `ALTER TABLE %s ALTER %s DROP EXPRESSION`, or name other columns in message.key.columns"
+                    "The generated key columns %s can be missing in changes; run `ALTER TABLE %s ALTER %s DROP EXPRESSION`, or name other columns in message.key.columns"
                             .formatted(
                                     table.idsOf(generated),
                                     table.sql(),

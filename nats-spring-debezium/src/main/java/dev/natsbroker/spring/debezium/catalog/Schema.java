@@ -17,7 +17,8 @@ final class Schema {
      * @param user the connector's, as in a statement
      * @param removedPartitions how many the database's statistics have counted, of all tables
      */
-    record Server(Instant time, String user, boolean isStandby, boolean hasSlot, long removedPartitions) {}
+    record Server(
+            int majorVersion, Instant time, String user, boolean isStandby, boolean hasSlot, long removedPartitions) {}
 
     private final Server server;
     private final @Nullable Publication publication;

@@ -85,7 +85,7 @@ record TableChecks(Table table, Schema schema, Selection selection) {
         return selection.columnsOf(table).stream()
                 .filter(column ->
                         column.isGenerated() && !selection.keyOf(table).contains(column))
-                .map(column -> "The generated column %s is in the snapshot, but in no change; %s"
+                .map(column -> "The generated column %s is in the snapshot, but can be missing in changes; %s"
                         .formatted(table.idsOf(List.of(column)), howToLeaveOut(column)));
     }
 
