@@ -50,6 +50,20 @@ class PostgresDefaultsTest extends CatalogFixture {
     }
 
     @Test
+    void shouldCaptureATableThatIsCreatedAfterItsStart() throws Exception {
+        streams.addStream(stream().build());
+        Instance instance = startAndCatchUp("properties.table.include.list=public.returns");
+        awaitDown(instance, "'public.returns' of table.include.list matches no table");
+
+        jdbc.execute("CREATE TABLE returns (id INT PRIMARY KEY); INSERT INTO returns VALUES (1)");
+        awaitUp(instance);
+        run("DELETE FROM returns");
+        awaitCaughtUp();
+
+        assertThat(briefs()).containsExactly("r 1", "d 1");
+    }
+
+    @Test
     void shouldKeepItsPositionWhetherOrNotFunctionsAreRefused() throws Exception {
         streams.addStream(stream().build());
         String user = createUser();
