@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.debezium.decoding.Units;
 import dev.natsbroker.spring.debezium.resync.StoredRow;
 import io.debezium.relational.TableSchema;
 import java.time.Clock;
@@ -40,6 +41,7 @@ final class ChangeMessages {
         }
         Envelopes.removeZones(record.key());
         Envelopes.removeZones(record.value());
+        Units.fillIn(record.value());
         String operation = Envelopes.operationOf(record);
         byte[] payload = record.value() == null
                 ? new byte[0]

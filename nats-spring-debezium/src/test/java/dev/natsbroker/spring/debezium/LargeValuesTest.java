@@ -3,8 +3,12 @@ package dev.natsbroker.spring.debezium;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.debezium.spi.converter.CustomConverter;
+import io.debezium.spi.converter.RelationalColumn;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,44 @@ class LargeValuesTest extends PostgresFixture {
                         .equals(stored.get(1).after().path(column)))
                 .isEmpty();
         awaitUp(instance);
+    }
+
+    /** Gives the length of a JSON text. */
+    public static final class Lengths implements CustomConverter<SchemaBuilder, RelationalColumn> {
+        @Override
+        public void configure(Properties properties) {}
+
+        @Override
+        public void converterFor(RelationalColumn column, ConverterRegistration<SchemaBuilder> registration) {
+            if (column.typeName().equals("json")) {
+                registration.register(
+                        SchemaBuilder.int32(), value -> String.valueOf(value).length());
+            }
+        }
+    }
+
+    @Test
+    void shouldConvertThemLikeAnyOtherValue() throws Exception {
+        jdbc.execute("""
+                CREATE TABLE notes AS SELECT 1 AS id, t AS cut, t AS masked, t AS hashed, t::bytea AS bytes, to_json(t) AS own
+                FROM (SELECT string_agg(md5(i::text), '') FROM generate_series(1, 400) i) noise (t);
+                ALTER TABLE notes ADD PRIMARY KEY (id); ALTER DATABASE %s SET bytea_output = escape""".formatted(name));
+        startAndCatchUp(
+                "properties.table.include.list=public.notes",
+                "properties.column.truncate.to.5.chars=public.notes.cut",
+                "properties.column.mask.with.3.chars=public.notes.masked",
+                "properties[column.mask.hash.v2.MD5.with.salt.s]=public.notes.hashed",
+                "properties.binary.handling.mode=hex",
+                "properties.converters=lengths",
+                "properties.lengths.type=" + Lengths.class.getName());
+
+        jdbc.execute("UPDATE notes SET id = id");
+        awaitCaughtUp();
+
+        assertThat(briefs()).containsExactly("r 1", "u 1");
+        assertThat(stored().get(1).after()).isEqualTo(stored().get(0).after());
+        assertThat(stored().get(1).after().toString().replace("\"", ""))
+                .matches("\\{id:1,cut:c4ca4,masked:\\*{3},hashed:\\w{32},bytes:6334\\d{25596},own:12802}");
     }
 
     @Test
@@ -112,5 +154,20 @@ class LargeValuesTest extends PostgresFixture {
         awaitCaughtUp();
 
         assertThat(notes()).containsExactly(LARGE, LARGE, "__debezium_unavailable_value", "");
+    }
+
+    @Test
+    void shouldGoOnIfTheRowIsGoneAndTheTypeHasNoPlaceholder() throws Exception {
+        jdbc.execute(
+                "ALTER TABLE orders ADD weights FLOAT8[]; UPDATE orders SET weights = ARRAY(SELECT random() FROM generate_series(1, 1000))");
+        startAndCatchUp();
+
+        jdbc.execute("UPDATE orders SET paid = TRUE; UPDATE orders SET id = 2");
+        awaitCaughtUp();
+
+        assertThat(stored())
+                .map(change ->
+                        change.brief() + " " + change.after().path("weights").size())
+                .containsExactlyInAnyOrder("r 1 1000", "u 1 0", "d 1 0", "c 2 1000");
     }
 }

@@ -50,17 +50,17 @@ final class ChangeDeserializer extends ValueDeserializer<Change<?>> {
     @Override
     public Change<?> deserialize(JsonParser parser, DeserializationContext context) {
         JsonNode envelope = context.readTree(parser);
-        Operation operation = operationOf(envelope.path("op").asString(""));
+        String op = envelope.path("op").asString("");
+        Operation operation = operationOf(op);
         if (operation == null) {
             return context.reportInputMismatch(
-                    Change.class,
-                    "The 'op' of a change must be r, c, u, d or t, but is '%s'",
-                    envelope.path("op").asString(""));
+                    Change.class, "The 'op' of a change must be r, c, u, d or t, but is '%s'", op);
         }
+        ColumnValues values = new ColumnValues(context, envelope.path("units"), !OPERATIONS.containsKey(op));
         return new Change<>(
                 operation,
-                row(envelope.path("before"), true, context),
-                row(envelope.path("after"), false, context),
+                row(envelope.path("before"), true, values),
+                row(envelope.path("after"), false, values),
                 source(envelope.path("source"), context));
     }
 
@@ -77,22 +77,28 @@ final class ChangeDeserializer extends ValueDeserializer<Change<?>> {
         return source.isObject() ? context.readTreeAsValue(source, type) : Map.of();
     }
 
-    private @Nullable Object row(JsonNode columns, boolean mayBePartial, DeserializationContext context) {
+    private @Nullable Object row(JsonNode columns, boolean mayBePartial, ColumnValues values) {
         if (!(columns instanceof ObjectNode row)) {
             return null;
         }
         JavaType type = Objects.requireNonNull(rowType);
-        ValueDeserializer<?> reader = context.findRootValueDeserializer(type);
+        ValueDeserializer<?> reader = values.context().findRootValueDeserializer(type);
         Collection<Object> properties = reader.getKnownPropertyNames();
         if (properties != null) {
             rename(row, properties);
+            if (values.units() instanceof ObjectNode units && !units.isEmpty()) {
+                rename(units, properties);
+            }
         }
-        if (mayBePartial && reader instanceof BeanDeserializerBase bean) {
-            bean.properties()
-                    .forEachRemaining(property ->
-                            fill(row, property.getName(), property.getType().getRawClass()));
+        if (reader instanceof BeanDeserializerBase bean) {
+            bean.properties().forEachRemaining(property -> {
+                if (mayBePartial) {
+                    fill(row, property.getName(), property.getType().getRawClass());
+                }
+                values.adapt(row, property);
+            });
         }
-        return context.readTreeAsValue(row, type);
+        return values.context().readTreeAsValue(row, type);
     }
 
     /** Beside the key, the columns of a deleted row are null or empty, which neither a primitive nor an enum accepts. */

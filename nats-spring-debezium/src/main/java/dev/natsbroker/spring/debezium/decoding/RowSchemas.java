@@ -58,12 +58,12 @@ final class RowSchemas extends TableSchemaBuilder {
 
     TableSchema schemaOf(TableId id) {
         try {
-            Table table =
-                    TableStorage.withColumns(TableStorage.original(config, id), column -> values.asLogged(id, column));
+            Table table = TableStorage.withColumns(
+                    TableStorage.original(config, id), column -> values.asLogged(id, Values.withValidScale(column)));
             TableSchema usual = create(topics, table, config.getColumnFilter(), mappers, config.getKeyMapper());
             RowDecoder rows = new RowDecoder(config, table, usual, decodersOf(table, usual.valueSchema()));
             return new TableSchema(
-                    id, usual.keySchema(), rows::keyOf, usual.getEnvelopeSchema(), usual.valueSchema(), rows::rowOf);
+                    id, usual.keySchema(), rows::keyOf, Units.envelopeOf(usual), usual.valueSchema(), rows::rowOf);
         } finally {
             disconnect();
         }

@@ -1,22 +1,17 @@
 package dev.natsbroker.spring.debezium.decoding;
 
 import io.debezium.DebeziumException;
-import io.debezium.connector.postgresql.PostgresValueConverter;
 import io.debezium.relational.ValueConverter;
 import io.debezium.time.Interval;
 import io.debezium.time.IsoTime;
 import io.debezium.time.MicroDuration;
 import java.sql.SQLException;
-import java.time.LocalDate;
 import java.time.LocalTime;
-import java.util.Calendar;
-import java.util.GregorianCalendar;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Schema;
-import org.postgresql.PGStatement;
 import org.postgresql.util.PGInterval;
 
-/** The dates, times and intervals that Debezium or the driver get wrong without an error. */
+/** The times and intervals that Debezium or the driver get wrong without an error. */
 final class Times {
     private static final String INFINITY = "infinity";
 
@@ -65,23 +60,5 @@ final class Times {
         } catch (SQLException e) {
             throw new DebeziumException(e);
         }
-    }
-
-    /** As from the log. Its own conversion knows neither eras nor infinity. */
-    @SuppressWarnings("JavaUtilDate")
-    static LocalDate dateOf(java.sql.Date date) {
-        if (date.getTime() == PGStatement.DATE_POSITIVE_INFINITY) {
-            return PostgresValueConverter.POSITIVE_INFINITY_LOCAL_DATE;
-        }
-        if (date.getTime() == PGStatement.DATE_NEGATIVE_INFINITY) {
-            return PostgresValueConverter.NEGATIVE_INFINITY_LOCAL_DATE;
-        }
-        if (date.getTime() >= 0) {
-            return date.toLocalDate();
-        }
-        Calendar day = new GregorianCalendar();
-        day.setTime(date);
-        int year = day.get(Calendar.ERA) == GregorianCalendar.BC ? 1 - day.get(Calendar.YEAR) : day.get(Calendar.YEAR);
-        return LocalDate.of(year, day.get(Calendar.MONTH) + 1, day.get(Calendar.DAY_OF_MONTH));
     }
 }

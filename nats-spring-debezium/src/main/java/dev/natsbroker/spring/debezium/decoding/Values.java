@@ -27,6 +27,8 @@ import org.postgresql.util.PGobject;
 
 /** Debezium's converters, which here get each value in one form, be it from the log, a query or an array. They fail rather than give null. */
 final class Values implements ValueConverterProvider {
+    private static final int SCALE_MAX = 1000;
+
     private final PostgresConnection connection;
     private final TypeRegistry types;
     private final PostgresValueConverter usual;
@@ -50,6 +52,11 @@ final class Values implements ValueConverterProvider {
                         .type(logged.getName())
                         .unsetDefaultValueExpression()
                         .create();
+    }
+
+    /** The driver reads a negative scale as one of about 2,000, for which Debezium would append that many zeros. */
+    static Column withValidScale(Column column) {
+        return column.scale().orElse(0) > SCALE_MAX ? column.edit().scale(0).create() : column;
     }
 
     /** Optional, since a change can be older than its column's NOT NULL. */
@@ -124,7 +131,7 @@ final class Values implements ValueConverterProvider {
             if (value instanceof String || (value instanceof PGobject && type.getOid() == PgOid.INTERVAL)) {
                 return converter.convert(parse(column, type, value.toString()));
             }
-            return converter.convert(value instanceof java.sql.Date date ? Times.dateOf(date) : value);
+            return converter.convert(value);
         };
     }
 
