@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 final class Folded {
     private Folded() {}
 
-    static Map<String, List<String>> stream(List<StoredChange> changes) {
+    static List<String> stream(List<StoredChange> changes) {
         Map<String, Map<Object, JsonNode>> tables = new TreeMap<>();
         for (StoredChange change : changes) {
             Map<Object, JsonNode> rows = tables.computeIfAbsent(change.table(), any -> new HashMap<>());
@@ -28,7 +28,7 @@ final class Folded {
         return describe(tables.keySet(), table -> tables.get(table).values().stream());
     }
 
-    static Map<String, List<String>> database(JdbcTemplate jdbc) {
+    static List<String> database(JdbcTemplate jdbc) {
         return describe(
                 jdbc.queryForList(
                         "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition",
@@ -37,13 +37,11 @@ final class Folded {
                         .map(StateStore.JSON::readTree));
     }
 
-    private static Map<String, List<String>> describe(
-            Collection<String> tables, Function<String, Stream<JsonNode>> rows) {
-        Map<String, List<String>> described = new TreeMap<>();
-        tables.forEach(table -> described.put(
-                table, rows.apply(table).map(Folded::describe).sorted().toList()));
-        described.values().removeIf(List::isEmpty);
-        return described;
+    private static List<String> describe(Collection<String> tables, Function<String, Stream<JsonNode>> rows) {
+        return tables.stream()
+                .flatMap(table -> rows.apply(table).map(row -> table + ": " + describe(row)))
+                .sorted()
+                .toList();
     }
 
     private static String describe(JsonNode row) {

@@ -42,7 +42,7 @@ class MigrationsTest extends PostgresFixture {
 
             assertThat(Folded.stream(stored()))
                     .as("seed %d, round %d", SEED, round)
-                    .isEqualTo(Folded.database(jdbc));
+                    .containsExactlyElementsOf(Folded.database(jdbc));
         }
     }
 

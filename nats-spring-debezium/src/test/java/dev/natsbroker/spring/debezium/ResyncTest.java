@@ -43,7 +43,7 @@ class ResyncTest extends PostgresFixture {
 
     private void assertInStep() throws Exception {
         awaitInStep(instance);
-        assertThat(Folded.stream(stored())).isEqualTo(Folded.database(jdbc));
+        assertThat(Folded.stream(stored())).containsExactlyElementsOf(Folded.database(jdbc));
     }
 
     private ResyncReport resync(String table, boolean isDryRun) {
@@ -113,7 +113,7 @@ class ResyncTest extends PostgresFixture {
         awaitInStep(instance);
         List<StoredChange> all = new ArrayList<>(StoredChange.allIn(streams, name + "-0"));
         all.addAll(StoredChange.allIn(streams, name + "-1"));
-        assertThat(Folded.stream(all)).isEqualTo(Folded.database(jdbc));
+        assertThat(Folded.stream(all)).containsExactlyElementsOf(Folded.database(jdbc));
     }
 
     @Test

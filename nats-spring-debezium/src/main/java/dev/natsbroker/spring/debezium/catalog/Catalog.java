@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * The tables of a database at one moment, as a source sees them.
  *
  * @param tables the captured ones by id, without Debezium's signal table, and without the partitions of a captured table
- * @param otherTables the ids of all others
+ * @param otherTables the ids of all others, without the partitions of those
  * @param newestOid the highest oid of any table
  * @param problems what is not known to work, each with its remedy
  */
@@ -36,6 +36,7 @@ public record Catalog(
         return new Catalog(
                 tables,
                 schema.tables().stream()
+                        .filter(table -> !isPartOfCaptured(table, schema, tables))
                         .map(Table::id)
                         .filter(id -> !tables.containsKey(id))
                         .collect(Collectors.toSet()),
@@ -45,6 +46,14 @@ public record Catalog(
                                 .filter(Publication::hasAllTables)
                                 .isPresent(),
                 problems);
+    }
+
+    /** A table that is attached as a partition is gone under its own name. */
+    private static boolean isPartOfCaptured(Table table, Schema schema, Map<String, CapturedTable> captured) {
+        return schema.publication().filter(Publication::isViaRoot).isPresent()
+                && schema.ancestorsOf(table)
+                        .map(root -> captured.get(root.id()))
+                        .anyMatch(root -> root != null && root.isPublished());
     }
 
     private static CapturedTable describe(Table table, Schema schema, Selection selection, boolean isPublished) {

@@ -32,7 +32,7 @@ public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot,
     private static TableState gone(TableState state) {
         return state.shape() == null && state.request() != null
                 ? state
-                : state.withShape(null).requested("it was dropped or renamed", Scope.STORED_ROWS);
+                : state.withShape(null).requested("it was dropped, renamed or attached to another", Scope.STORED_ROWS);
     }
 
     private TableState review(CapturedTable table, TableStates saved) {

@@ -107,7 +107,7 @@ public record TableStates(
         CapturedTable table = catalog.tables().get(id);
         Shape shape = of(id).shape();
         if (table == null) {
-            return shape != null && !catalog.otherTables().contains(id);
+            return !catalog.otherTables().contains(id);
         }
         return shape == null
                 ? table.oid() > newestOid
