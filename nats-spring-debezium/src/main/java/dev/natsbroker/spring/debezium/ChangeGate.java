@@ -108,7 +108,7 @@ final class ChangeGate implements Capture.Gate {
 
     /** Before its first message, since the table may be gone by the next look at the catalog. */
     private void register(String table, ChangeMessage message) {
-        if (states.of(table).sample() == null && !catalog().otherTables().contains(table)) {
+        if (!states.tables().containsKey(table) && !catalog().otherTables().contains(table)) {
             states = store.update(all -> all.with(table, state -> state.withSample(new Sample(message.table(), null))));
         }
     }
@@ -132,12 +132,18 @@ final class ChangeGate implements Capture.Gate {
 
     /** Keeps a sample until its row is deleted, since a purge shows best in a row that seldom changes. */
     void sample(String table, ChangeMessage stored) {
-        Sample old = samples.getOrDefault(table, states.of(table).sample());
+        Sample old = sampleOf(table);
         if (old == null
                 || old.key() == null
                 || (stored.isDelete() && stored.key().equals(old.key()))) {
             samples.put(table, new Sample(stored.table(), stored.isDelete() ? null : stored.messageKey()));
         }
+    }
+
+    @Nullable
+    Sample sampleOf(String table) {
+        Sample unsaved = samples.get(table);
+        return unsaved == null ? states.of(table).sample() : unsaved;
     }
 
     void saveSamples() {

@@ -160,6 +160,18 @@ final class PostgresLog implements ChangeLog {
         return new LostPositionException(what + ". " + StateStore.howToGoOn(source), false);
     }
 
+    /** A position in a new epoch. If only a stream was lost, the slot still has changes that no resync could bring, such as the deletes of that stream's rows. */
+    Position earliestAfter(SourceState lost) {
+        try {
+            return resume(lost).offsets().stream()
+                    .findFirst()
+                    .map(beginning()::with)
+                    .orElseGet(this::beginning);
+        } catch (LostPositionException e) {
+            return end();
+        }
+    }
+
     /** A position at the end of the log, in a new epoch. Creates the slot if that is gone. */
     Position end() {
         database.maintainPublication();

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -127,19 +128,22 @@ final class Resync implements AutoCloseable {
     private Phase begin() {
         gate.watch(id);
         owner.catchUp();
-        Sample sample = source.store().tables().read().of(id).sample();
+        Sample sample = gate.sampleOf(id);
         allSubjects.add(
                 sample == null ? messages.usualSubjectsOf(source.engine().get("topic.prefix"), id) : sample.subjects());
         return table == null || table.hasKey() ? Phase.READING_KEYS : Phase.COPYING;
     }
 
+    /** A transform may drop or reroute the rows of a snapshot and not their changes, so those rows exist all the same. */
     private Phase readKeys() {
 
         if (table != null) {
-            Chunk chunk = read((message, record) -> {
-                keys.add(message.subject());
-                allSubjects.add(message.table());
-            });
+            Chunk chunk = read(
+                    (message, record) -> {
+                        keys.add(message.key());
+                        allSubjects.add(message.table());
+                    },
+                    dropped -> keys.add(messageOf(dropped).key()));
             visibleToKeys = readUpTo.isEmpty() ? chunk.visibility() : visibleToKeys;
             if (!chunk.end().isEmpty()) {
                 readUpTo = chunk.end();
@@ -155,7 +159,9 @@ final class Resync implements AutoCloseable {
         if (!suspects.isEmpty()) {
             deleteSuspects();
         } else if (stored.hasMoreSubjects() && !source.engine().skips(Envelopes.DELETE)) {
-            stored.nextSubjects().stream().filter(keys::lacks).forEach(suspects::add);
+            stored.nextSubjects().stream()
+                    .filter(subject -> keys.lacks(ChangeMessage.on(subject).key()))
+                    .forEach(suspects::add);
         } else {
             KeyHashes next = keys.next();
             keys = Objects.requireNonNullElse(next, keys);
@@ -200,7 +206,8 @@ final class Resync implements AutoCloseable {
         List<ChangeMessage> read = new ArrayList<>();
         List<ChangeMessage> undecoded = new ArrayList<>();
         owner.hold(gate::beginRead);
-        Chunk chunk = read((message, record) -> (Envelopes.lacksRow(record) ? undecoded : read).add(message));
+        Chunk chunk =
+                read((message, record) -> (Envelopes.lacksRow(record) ? undecoded : read).add(message), dropped -> {});
         owner.hold(() -> gate.forget(chunk.visibility()::sees));
         Set<ChangeMessage> absent = new HashSet<>();
         Optional<List<ChangeMessage>> corrected = correct(differences(read, chunk.visibility(), absent));
@@ -223,12 +230,12 @@ final class Resync implements AutoCloseable {
             Optional<StoredRow> live = last.filter(row -> stored.isLive(message, row));
             if (live.isEmpty()) {
                 absent.add(message);
+            } else {
+                gate.sample(id, message);
             }
             boolean isWanted = last.isPresent() || scope != Scope.STORED_ROWS;
-            if (isWanted
-                    && !isNewer
-                    && live.filter(row -> row.hasRowOf(StateStore.JSON.readTree(message.payload())))
-                            .isEmpty()) {
+            boolean isEqual = live.isPresent() && live.get().hasRowOf(StateStore.JSON.readTree(message.payload()));
+            if (isWanted && !isNewer && (!isEqual || scope == Scope.EQUAL_ROWS)) {
                 differences.add(message);
             }
             return true;
@@ -282,16 +289,22 @@ final class Resync implements AutoCloseable {
     }
 
     private void copy(SourceRecord record, Batch batch) {
-        ChangeMessage message = Objects.requireNonNull(messages.of(record));
+        ChangeMessage message = messageOf(record);
         rows += message.isTruncation() ? 0 : 1;
         if (Envelopes.lacksRow(record)) {
             unreadable = unreadable.plus(List.of(message.key()));
-        } else {
+        } else if (!message.isTruncation() || hasHadRows(message.table())) {
             batch.add(message);
         }
         if (batch.isFull()) {
             publish(batch.take());
         }
+    }
+
+    /** A truncation is not ordered with the rows after it, so a new table gets none. */
+    private boolean hasHadRows(String subjects) {
+        return gate.sampleOf(id) != null
+                || stored.last(ChangeMessage.on(subjects + "." + Tokens.NO_KEY)).isPresent();
     }
 
     private void publish(List<ChangeMessage> batch) {
@@ -301,16 +314,24 @@ final class Resync implements AutoCloseable {
         }
     }
 
-    private Chunk read(BiConsumer<ChangeMessage, SourceRecord> taker) {
-        return reader().read(readUpTo, record -> {
-            ChangeMessage message = Objects.requireNonNull(messages.of(record));
-            if (message.lacksKey() && !Envelopes.lacksRow(record)) {
-                throw new NatsException("The rows of " + id
-                        + " cannot be compared without their keys; remove the transform that drops them");
-            }
-            taker.accept(message, record);
-            return message.payload().length;
-        });
+    private Chunk read(BiConsumer<ChangeMessage, SourceRecord> taker, Consumer<SourceRecord> dropped) {
+        return reader().read(
+                        readUpTo,
+                        record -> {
+                            ChangeMessage message = messageOf(record);
+                            if (message.lacksKey() && !Envelopes.lacksRow(record)) {
+                                throw new NatsException(
+                                        "The rows of " + id
+                                                + " cannot be compared without their keys; remove the transform that drops them");
+                            }
+                            taker.accept(message, record);
+                            return message.payload().length;
+                        },
+                        dropped);
+    }
+
+    private ChangeMessage messageOf(SourceRecord record) {
+        return Objects.requireNonNull(messages.of(record));
     }
 
     private static List<String> keysOf(Stream<ChangeMessage> messages) {

@@ -198,12 +198,12 @@ final class SourceRunner implements Runnable {
                 if (!isToldToSkip && !postgres.isWithoutPublication(e)) {
                     throw e;
                 }
-                log.warn(
-                        "Source '{}' goes on at the end of the log, and resyncs all tables: {}",
-                        source.name(),
-                        e.getMessage());
+                log.warn("Source '{}' goes on, and resyncs all tables: {}", source.name(), e.getMessage());
                 SourceState state = checkpoint.state();
-                checkpoint.advance(postgres.end(), isToldToSkip ? Map.of() : state.streamEnds(), null);
+                checkpoint.advance(
+                        isToldToSkip ? postgres.earliestAfter(state) : postgres.end(),
+                        isToldToSkip ? Map.of() : state.streamEnds(),
+                        null);
                 failureBeside = null;
             }
         }

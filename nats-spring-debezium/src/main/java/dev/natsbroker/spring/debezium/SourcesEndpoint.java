@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
+import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
@@ -64,8 +65,7 @@ public final class SourcesEndpoint {
         request(
                 source,
                 all -> Boolean.TRUE.equals(dryRun)
-                        ? all.with(
-                                all.tables().keySet(), (table, state) -> state.lacksKey() ? state : state.withDryRun())
+                        ? all.with(all.tables().keySet(), (table, state) -> state.withDryRun())
                         : all.with(all.tables().keySet(), (table, state) -> requested(state))
                                 .withSkipOfLog(true));
     }
@@ -80,6 +80,15 @@ public final class SourcesEndpoint {
                         + "' has no key by which its rows could be compared; give it one, or resync it without dryRun");
             }
             return all.with(table, isDry ? TableState::withDryRun : SourcesEndpoint::requested);
+        });
+    }
+
+    /** Accepts the stream of a table as it is, and ends its resync. */
+    @DeleteOperation
+    public void accept(@Selector String source, @Selector String table) {
+        request(source, all -> {
+            stateOf(table, all);
+            return all.settled(table, null);
         });
     }
 

@@ -205,7 +205,7 @@ final class TableKeeper implements AutoCloseable {
             requireWanted();
             String doubt = report.remainingDoubt(source.engine().snapshotsAllRows()
                     && purges.keepsRows(checkpoint.state().streamEnds().keySet()));
-            store.save(table, report);
+            store.save(table, states.of(table).shape() == null ? null : report);
             states = store.update(all -> all.finished(table, request, doubt));
             log.info(
                     "Source '{}' has compared {} rows of {}: {} were missing in the stream, {} different and {} extra",
@@ -228,7 +228,11 @@ final class TableKeeper implements AutoCloseable {
                     problem);
             log.debug("The failure of the resync of {}", table, failure);
             nextStep = source.clock().instant().plusMillis(delays.nextBackOff());
-            if (++failures >= FAILURES_MAX && !nextTable().equals(Optional.of(table))) {
+            if (++failures >= FAILURES_MAX && states.of(table).lacksKey()) {
+                // Each attempt publishes all its rows again.
+                states = store.update(all -> all.finished(table, request, "its resync has failed: " + problem));
+                close();
+            } else if (failures >= FAILURES_MAX && !nextTable().equals(Optional.of(table))) {
                 close();
             }
             states = store.update(all -> all.with(table, state -> state.withFailure(request, problem)));
@@ -259,8 +263,14 @@ final class TableKeeper implements AutoCloseable {
             }
         }
 
+        /** A newer request for the same work waits, since a reason that recurs would otherwise let no resync end. */
+        private boolean isSuperseded() {
+            Request latest = states.of(table).request();
+            return latest == null || latest.scope() != request.scope();
+        }
+
         private void requireWanted() {
-            if (!isRunning.getAsBoolean() || !states.of(table).isRequested(request) || !resync.isCurrent()) {
+            if (!isRunning.getAsBoolean() || isSuperseded() || !resync.isCurrent()) {
                 throw new CancellationException();
             }
         }

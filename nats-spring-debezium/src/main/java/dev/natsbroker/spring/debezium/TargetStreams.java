@@ -23,9 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The streams that store the messages of a source, each looked up when its table first needs it. Used by one thread at a time; calls block. */
 final class TargetStreams {
+    private static final Logger log = LoggerFactory.getLogger(TargetStreams.class);
 
     /** @param partitioning null for an ordinary stream */
     private record Target(
@@ -101,14 +104,19 @@ final class TargetStreams {
         });
     }
 
-    /** One that ends before the sequence that it has given a change. */
+    /** One that ends before the sequence that it has given a change. Empty if that cannot be told now; the next change shows it too. */
     static Optional<String> rewound(JetStreamOperations jetStream, Map<String, Long> ends) {
-        return ends.entrySet().stream()
-                .filter(end -> infoOf(jetStream, end.getKey())
-                        .filter(info -> info.getStreamState().getLastSequence() < end.getValue())
-                        .isPresent())
-                .map(Map.Entry::getKey)
-                .findFirst();
+        try {
+            return ends.entrySet().stream()
+                    .filter(end -> infoOf(jetStream, end.getKey())
+                            .filter(info -> info.getStreamState().getLastSequence() < end.getValue())
+                            .isPresent())
+                    .map(Map.Entry::getKey)
+                    .findFirst();
+        } catch (NatsException e) {
+            log.debug("The streams {} cannot be looked at now", ends.keySet(), e);
+            return Optional.empty();
+        }
     }
 
     /** The stream of its table, or all partitions of that; none if it has no stream. */

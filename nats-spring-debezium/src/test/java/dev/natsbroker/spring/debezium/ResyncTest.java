@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.transforms.Filter;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,10 +127,11 @@ class ResyncTest extends PostgresFixture {
 
         jdbc.execute("DELETE FROM orders WHERE id = 2; ALTER TABLE orders RENAME id TO number");
         assertInStep();
-        jdbc.execute("ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (number, note)");
+        jdbc.execute(
+                "ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (number, note); UPDATE orders SET number = 1");
         assertInStep();
 
-        assertThat(briefs()).containsExactly("r 1", "r 2", "d 2", "r 1", "d 1", "r 1,a");
+        assertThat(briefs()).containsExactly("r 1", "r 2", "d 2", "r 1", "u 1,a", "d 1", "r 1,a");
         assertThat(stored().get(2).envelope().at("/before/number").asInt()).isEqualTo(2);
     }
 
@@ -164,6 +168,60 @@ class ResyncTest extends PostgresFixture {
         assertThat(briefs()).containsExactly("c 2", "c 3", "r 2");
         assertThat(stored().get(2).subject()).isEqualTo("cdc." + name + ".sales.2");
         assertThat(stored().get(2).after()).hasToString("{\"id\":2,\"note\":\"***\",\"paid\":true}");
+
+        jdbc.execute("ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (id, paid)");
+        awaitInStep(instance);
+        assertThat(briefs()).contains("r 2,true");
+    }
+
+    @Test
+    void shouldKeepTheRowsOfARenamedTableWhoseSubjectsStay() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute("INSERT INTO orders VALUES (1)");
+        run(
+                "properties.transforms=route",
+                "properties.transforms.route.type=org.apache.kafka.connect.transforms.RegexRouter",
+                "properties.transforms.route.regex=(.*)public.*orders",
+                "properties.transforms.route.replacement=$1sales");
+
+        jdbc.execute("ALTER TABLE orders RENAME TO all_orders");
+
+        awaitInStep(instance);
+        assertThat(briefs()).containsExactly("r 1", "r 1");
+    }
+
+    /** Drops the rows of snapshots. */
+    public static final class OnlyChanges extends Filter<SourceRecord> {
+        @Override
+        public @Nullable SourceRecord apply(SourceRecord record) {
+            return Envelopes.READ.equals(Envelopes.operationOf(record)) ? null : record;
+        }
+    }
+
+    @Test
+    void shouldNotTakeRowsThatATransformDropsForDeleted() throws Exception {
+        streams.addStream(stream().build());
+        run("properties.transforms=changes", "properties.transforms.changes.type=" + OnlyChanges.class.getName());
+        jdbc.execute("INSERT INTO orders VALUES (1)");
+
+        resync(ORDERS, false);
+
+        assertThat(briefs()).containsExactly("c 1");
+    }
+
+    @Test
+    void shouldCompareWhatAReleaseWithoutResyncsHasStored() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute("INSERT INTO orders VALUES (1)");
+        run();
+        instance.bean(ChangeSources.class).stop();
+        nats.keyValue(StateStore.BUCKET).delete(name + ".tables");
+        forge(1, "u");
+
+        instance.bean(ChangeSources.class).start();
+
+        awaitDown(instance, "[public.orders]", "a dry run has found differences");
+        assertThat(stored()).hasSize(2);
     }
 
     @Test
@@ -173,6 +231,9 @@ class ResyncTest extends PostgresFixture {
 
         jdbc.execute("INSERT INTO orders SELECT generate_series(1, 5)");
         awaitCaughtUp();
+
+        jdbc.execute("ALTER TABLE orders ADD paid BOOLEAN");
+        awaitInStep(instance);
 
         assertThat(resync(ORDERS, true).missing().count()).isEqualTo(3);
         awaitInStep(instance);
@@ -189,6 +250,10 @@ class ResyncTest extends PostgresFixture {
         awaitDown(instance, "[public.clicks]", "POST /actuator/natssources/");
         assertThat(stored()).hasSize(3);
         assertThatThrownBy(() -> endpoint.resync(name, "public.clicks", true)).hasMessageContaining("has no key");
+
+        endpoint.accept(name, "public.clicks");
+        awaitInStep(instance);
+        assertThat(stored()).hasSize(3);
 
         endpoint.resync(name, "public.clicks", false);
         await().until(() -> jdbc.update("INSERT INTO clicks VALUES (4)") == 1
@@ -247,8 +312,10 @@ class ResyncTest extends PostgresFixture {
         streams.deleteStream(name);
         streams.addStream(stream().build());
         await().until(() -> state().isLost());
+        jdbc.execute("DELETE FROM orders WHERE id = 2");
         endpoint.resyncAll(name, null);
         assertInStep();
+        assertThat(briefs()).containsExactly("d 2", "r 3");
     }
 
     @Test

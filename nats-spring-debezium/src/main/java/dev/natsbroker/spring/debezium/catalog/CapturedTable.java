@@ -3,12 +3,13 @@ package dev.natsbroker.spring.debezium.catalog;
 import java.util.List;
 
 /**
- * A table whose changes a source publishes. When one of its three hashes has changed, the log may not tell all that has happened to its rows.
+ * A table whose changes a source publishes. When one of its hashes has changed, the log may not tell all that has happened to its rows.
  *
  * @param definition a hash of its name, columns, key and partitions, whatever the source's configuration
+ * @param earlierDefinitions what that hash was, if it has only got columns without a default since then
  * @param publication a hash of the publication and of the table's entry in it, whatever the source's configuration
  * @param selection a hash of the key and the columns that the configuration chooses
- * @param hasKey whether Debezium's records have a key
+ * @param key a hash of the names and types of the columns in the key of Debezium's records; empty if those have none
  * @param uniqueColumns columns of an index that are unique and never null; empty if there are none
  * @param isPublished whether PostgreSQL sends all inserts, updates and deletes that the source does not skip
  */
@@ -17,11 +18,16 @@ public record CapturedTable(
         String name,
         long oid,
         String definition,
+        List<String> earlierDefinitions,
         String publication,
         String selection,
-        boolean hasKey,
+        String key,
         List<String> uniqueColumns,
         boolean isPublished) {
+    public boolean hasKey() {
+        return !key.isEmpty();
+    }
+
     public String id() {
         return schema + "." + name;
     }

@@ -62,9 +62,10 @@ public record Catalog(
                 table.name(),
                 table.oid(),
                 Fingerprints.ofDefinition(table, schema),
+                Fingerprints.ofEarlierDefinitions(table, schema),
                 Fingerprints.ofPublication(table, schema),
                 Fingerprints.ofSelection(table, selection),
-                !selection.keyOf(table).isEmpty(),
+                Fingerprints.ofKey(table, selection),
                 table.indexes().stream()
                         .filter(UniqueIndex::coversAllRows)
                         .findFirst()

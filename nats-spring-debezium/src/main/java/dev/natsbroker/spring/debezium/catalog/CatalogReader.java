@@ -38,7 +38,8 @@ final class CatalogReader {
     private static final String TABLES = """
             SELECT c.oid, nspname, relname, format('%I.%I', nspname, relname) AS sql, relkind, relreplident, relfilenode, relispartition,
                    reltoastrelid <> 0 AS toast, relpersistence = 'p' AS logged,
-                   concat_ws(' ', c.oid, relnatts, reltoastrelid, relreplident, relpersistence, (SELECT t.xmin FROM pg_type t WHERE t.oid = reltype),
+                   concat_ws(' ', c.oid, (SELECT count(*) FROM pg_attribute WHERE attrelid = c.oid AND attisdropped),
+                             reltoastrelid, relreplident, relpersistence, (SELECT t.xmin FROM pg_type t WHERE t.oid = reltype),
                              ARRAY(SELECT i.xmin FROM pg_inherits i WHERE inhrelid = c.oid ORDER BY inhseqno)) AS version,
                    ARRAY(SELECT inhparent::int8 FROM pg_inherits WHERE inhrelid = c.oid) AS parents,
                    quote_ident(nspname) AS schema_sql, has_schema_privilege(n.oid, 'USAGE') AS usable,
@@ -50,12 +51,13 @@ final class CatalogReader {
 
     private static final String COLUMNS = """
             WITH RECURSIVE columns AS (
-                SELECT attrelid, attname, attnum, attnotnull, attgenerated, attndims::int AS dimensions, xmin::text AS version, atttypid AS type
+                SELECT attrelid, attname, attnum, attnotnull, attgenerated, attndims::int AS dimensions, xmin::text AS version, atttypid AS type,
+                       atthasdef OR atthasmissing AS filled
                 FROM pg_attribute WHERE attrelid = ANY (?::oid[]) AND attnum > 0 AND NOT attisdropped
                 UNION ALL
-                SELECT attrelid, attname, attnum, attnotnull, attgenerated, dimensions + typndims, version, typbasetype
+                SELECT attrelid, attname, attnum, attnotnull, attgenerated, dimensions + typndims, version, typbasetype, filled
                 FROM columns JOIN pg_type t ON t.oid = type AND typtype = 'd')
-            SELECT attrelid AS owner, attname, quote_ident(attname) AS sql, attnum, attnotnull, attgenerated <> '' AS generated, dimensions,
+            SELECT attrelid AS owner, attname, quote_ident(attname) AS sql, attnum, attnotnull, attgenerated <> '' AS generated, dimensions, filled,
                    CASE WHEN t.typtype = 'e' THEN 'anyenum' WHEN element.typtype = 'e' THEN '_anyenum' ELSE t.typname END AS type,
                    concat_ws(' ', attnum, attname, t.oid, version, CASE WHEN 'e' IN (t.typtype, element.typtype) THEN
                        ARRAY(SELECT e.xmin FROM pg_enum e WHERE enumtypid IN (t.oid, element.oid) ORDER BY e.oid) END) AS version,
@@ -176,6 +178,7 @@ final class CatalogReader {
                 row.getString("type"),
                 row.getString("version"),
                 !row.getBoolean("attnotnull"),
+                row.getBoolean("filled"),
                 row.getBoolean("generated"),
                 row.getInt("dimensions") > 1,
                 row.getBoolean("readable"));

@@ -6,6 +6,7 @@ package dev.natsbroker.spring.debezium.catalog;
  * @param sql its name in a statement
  * @param type the name of its type, or of the base type of its domain; {@code anyenum} for an enum, and with a leading underscore for an array
  * @param version changes when the column is altered, or the labels of its enum are
+ * @param hasDefault whether it has one, or had one when it was added
  */
 record Column(
         String name,
@@ -14,6 +15,7 @@ record Column(
         String type,
         String version,
         boolean isNullable,
+        boolean hasDefault,
         boolean isGenerated,
         boolean isNestedArray,
         boolean isReadable) {}

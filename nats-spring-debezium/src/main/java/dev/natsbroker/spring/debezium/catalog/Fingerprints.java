@@ -7,16 +7,44 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The hashes of a {@link CapturedTable}. They are saved: a release that computes them in another way makes each source compare all its tables once. */
 final class Fingerprints {
     private static final int BYTES = 6;
 
+    private static final int ADDED_COLUMNS_MAX = 16;
+
     private Fingerprints() {}
 
     static String ofDefinition(Table table, Schema schema) {
+        return ofDefinition(table, table.columns(), schema);
+    }
+
+    /** None if its definition would not show that the table was rewritten, which can fill a column. */
+    static List<String> ofEarlierDefinitions(Table table, Schema schema) {
+        List<Column> columns = table.columns();
+        return IntStream.iterate(
+                        columns.size() - 1,
+                        last -> last > 0 && !columns.get(last).hasDefault(),
+                        last -> last - 1)
+                .limit(table.hasToast() || table.keyIndex().isPresent() ? ADDED_COLUMNS_MAX : 0)
+                .mapToObj(count -> ofDefinition(table, columns.subList(0, count), schema))
+                .toList();
+    }
+
+    static String ofKey(Table table, Selection selection) {
+        List<Column> key = selection.keyOf(table);
+        return key.isEmpty()
+                ? ""
+                : hash(key.stream()
+                        .map(column -> column.name() + " " + column.type())
+                        .toList());
+    }
+
+    private static String ofDefinition(Table table, List<Column> columns, Schema schema) {
         List<Object> parts = new ArrayList<>(List.of(table.id()));
-        table.columns().forEach(column -> parts.add(column.version()));
+        columns.forEach(column -> parts.add(column.version()));
         table.keyIndex().ifPresent(index -> parts.add(index.version()));
         schema.childrenOf(table).forEach(child -> parts.add(child.version()));
         schema.withPartitions(table).forEach(each -> parts.addAll(storageOf(each)));

@@ -39,17 +39,23 @@ public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot,
         TableState old = saved.of(table.id());
         TableState state = old.withShape(shapeOf(table));
         Shape before = old.shape();
-        if (saved.epoch().isEmpty()) {
-            return state;
+        if (saved.epoch().isEmpty() && !saved.maySkipLog()) {
+            return isInSnapshot ? state : state.withDryRun(); // nothing is known of what release 0.5.0 has stored
+        }
+        if (before != null && !before.key().equals(table.key())) {
+            return state.withoutRequest(null).doubted("its key has changed", Scope.EQUAL_ROWS);
         }
         if (!saved.epoch().equals(epoch)) {
             return inNewEpoch(state.withoutSampleKey());
         }
         if (before == null) {
-            return added(state, table.oid() > saved.newestOid());
+            return added(state, table, saved);
         }
         if (!before.hasPublicationOf(table)) {
             return state.doubted("its publication has changed", Scope.ALL_ROWS);
+        }
+        if (table.earlierDefinitions().contains(before.definition())) {
+            return state.lacksKey() ? state : state.doubted("it has got columns", Scope.STORED_ROWS);
         }
         if (!before.definition().equals(table.definition())) {
             return state.doubted("its definition or its partitions have changed", usual);
@@ -69,12 +75,16 @@ public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot,
         if (!isInSnapshot) {
             return state.doubted("the database has a new timeline, or a part of its log was skipped", Scope.ALL_ROWS);
         }
-        TableState fresh = new TableState(state.shape(), state.sample(), null, null);
+        TableState fresh = state.withoutRequest(null);
         return state.lacksKey() ? fresh : fresh.requested("the source has started over", Scope.STORED_ROWS);
     }
 
-    private TableState added(TableState state, boolean wasCreated) {
-        Scope scope = wasCreated ? Scope.ALL_ROWS : usual;
+    private TableState added(TableState state, CapturedTable table, TableStates saved) {
+        boolean wasCreated = table.oid() > saved.newestOid();
+        boolean wasRenamed = saved.tables().values().stream()
+                .map(TableState::shape)
+                .anyMatch(shape -> shape != null && shape.oid() == table.oid());
+        Scope scope = wasCreated || wasRenamed ? Scope.ALL_ROWS : usual;
         boolean needsNoRows = wasCreated ? catalog.publishesAllTables() : scope == Scope.STORED_ROWS;
         return state.lacksKey() && needsNoRows ? state : state.requested("it is new to the source", scope);
     }

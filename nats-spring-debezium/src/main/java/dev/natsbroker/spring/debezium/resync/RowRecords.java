@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -111,16 +112,12 @@ final class RowRecords implements AutoCloseable {
                         .matches(null, table.id().schema(), table.id().table(), column.name()));
     }
 
-    /** Null if a transform drops it. */
-    @Nullable
     SourceRecord read(Object[] row) {
         return finish(
                 schema.keyFromColumnData(row),
                 schema.getEnvelopeSchema().read(schema.valueFromColumnData(row), source(), clock.instant()));
     }
 
-    /** Null if a transform drops it. */
-    @Nullable
     SourceRecord truncation() {
         return finish(null, schema.getEnvelopeSchema().truncate(source(), clock.instant()));
     }
@@ -130,10 +127,15 @@ final class RowRecords implements AutoCloseable {
         return origin.getSourceInfo();
     }
 
-    private @Nullable SourceRecord finish(@Nullable Struct key, Struct envelope) {
+    private SourceRecord finish(@Nullable Struct key, Struct envelope) {
         processors.getProcessors().forEach(processor -> processor.apply(key, envelope));
-        return transforms.transform(new SourceRecord(
-                Map.of(), Map.of(), topic, key == null ? null : key.schema(), key, envelope.schema(), envelope));
+        return new SourceRecord(
+                Map.of(), Map.of(), topic, key == null ? null : key.schema(), key, envelope.schema(), envelope);
+    }
+
+    /** Empty if a transform drops it. */
+    Optional<SourceRecord> transform(SourceRecord record) {
+        return Optional.ofNullable(transforms.transform(record));
     }
 
     @Override

@@ -30,8 +30,12 @@ public record StoredRow(String stream, long sequence, Instant time, String heade
 
     /** A transform can give several tables the same subjects. */
     public boolean isOf(String table) {
-        return table.equals(envelope.at("/source/schema").asString("") + "."
-                + envelope.at("/source/table").asString(""));
+        return table.equals(tableOf(envelope));
+    }
+
+    private static String tableOf(JsonNode envelope) {
+        return envelope.at("/source/schema").asString("") + "."
+                + envelope.at("/source/table").asString("");
     }
 
     public @Nullable String header(String name) {
@@ -44,7 +48,7 @@ public record StoredRow(String stream, long sequence, Instant time, String heade
 
     /** A missing column counts as NULL, so a new one without a default changes no row. */
     public boolean hasRowOf(JsonNode other) {
-        return valuesOf(envelope).equals(valuesOf(other));
+        return isOf(tableOf(other)) && valuesOf(envelope).equals(valuesOf(other));
     }
 
     private static Map<String, JsonNode> valuesOf(JsonNode envelope) {

@@ -23,7 +23,7 @@ public record StreamCounts(long removed, long subjects) {
     public boolean showPurgeOf(StreamInfo stream) {
         StreamConfiguration limits = stream.getConfiguration();
         if (limits.getAllowMessageTtl() || limits.getAllowRollup()) {
-            return false;
+            return subjects > 0 && of(stream).subjects == 0;
         }
         return limits.getMaxMsgsPerSubject() > 0 ? of(stream).subjects < subjects : of(stream).removed > removed;
     }

@@ -86,8 +86,9 @@ public final class TableReader implements AutoCloseable {
      * Reads the rows after the end of the previous chunk, or the first ones if that is empty.
      *
      * @param taker returns the size of a row in bytes
+     * @param dropped gets the rows that a transform drops
      */
-    public Chunk read(List<String> after, ToIntFunction<SourceRecord> taker) {
+    public Chunk read(List<String> after, ToIntFunction<SourceRecord> taker, Consumer<SourceRecord> dropped) {
         if (table.uniqueColumns().isEmpty()) {
             throw new NatsException(
                     "Table " + table.id() + " has no unique index on columns that are NOT NULL; create one on its key");
@@ -96,7 +97,7 @@ public final class TableReader implements AutoCloseable {
             Visibility visibility = visibility();
             try (PreparedStatement query = prepare(chunkQuery(after.size()), after);
                     ResultSet rows = query.executeQuery()) {
-                return new Chunk(visibility, take(rows, taker));
+                return new Chunk(visibility, take(rows, taker, dropped));
             }
         });
     }
@@ -110,14 +111,21 @@ public final class TableReader implements AutoCloseable {
                 + " ORDER BY " + order + " LIMIT " + CHUNK_ROWS;
     }
 
-    private List<String> take(ResultSet rows, ToIntFunction<SourceRecord> taker) throws SQLException {
+    private List<String> take(ResultSet rows, ToIntFunction<SourceRecord> taker, Consumer<SourceRecord> dropped)
+            throws SQLException {
         List<String> end = new ArrayList<>();
         long bytes = 0;
         for (int count = 0; count < CHUNK_ROWS && bytes < CHUNK_BYTES; count++) {
             if (!rows.next()) {
                 return List.of();
             }
-            bytes += recordOf(rows).map(taker::applyAsInt).orElse(0);
+            SourceRecord row = recordOf(rows);
+            Optional<SourceRecord> transformed = records.transform(row);
+            if (transformed.isPresent()) {
+                bytes += taker.applyAsInt(transformed.get());
+            } else {
+                dropped.accept(row);
+            }
         }
         for (int i = 1; i <= table.uniqueColumns().size(); i++) {
             end.add(rows.getString(columns.size() + i));
@@ -133,21 +141,21 @@ public final class TableReader implements AutoCloseable {
             moment.accept(visibility());
             try (PreparedStatement query = prepare(select() + " FROM " + name() + " t", List.of());
                     ResultSet rows = query.executeQuery()) {
-                Optional.ofNullable(records.truncation()).ifPresent(taker);
+                records.transform(records.truncation()).ifPresent(taker);
                 while (rows.next()) {
-                    recordOf(rows).ifPresent(taker);
+                    records.transform(recordOf(rows)).ifPresent(taker);
                 }
                 return true;
             }
         });
     }
 
-    private Optional<SourceRecord> recordOf(ResultSet rows) throws SQLException {
+    private SourceRecord recordOf(ResultSet rows) throws SQLException {
         Object[] row = new Object[records.table().columns().size()];
         for (int i = 0; i < columns.size(); i++) {
             row[columns.get(i).position() - 1] = database.getColumnValue(rows, i + 1, columns.get(i), records.table());
         }
-        return Optional.ofNullable(records.read(row));
+        return records.read(row);
     }
 
     /** Binds text without a type, which PostgreSQL reads as that of the column. */

@@ -24,13 +24,14 @@ public record TableState(
      *
      * @param publication null while the first engine may yet create the publication
      */
-    public record Shape(String definition, @Nullable String publication, String selection, boolean hasKey) {
+    public record Shape(
+            long oid, String definition, @Nullable String publication, String selection, String key) {
         static Shape of(CapturedTable table) {
-            return new Shape(table.definition(), table.publication(), table.selection(), table.hasKey());
+            return new Shape(table.oid(), table.definition(), table.publication(), table.selection(), table.key());
         }
 
         Shape withoutPublication() {
-            return new Shape(definition, null, selection, hasKey);
+            return new Shape(oid, definition, null, selection, key);
         }
 
         boolean hasPublicationOf(CapturedTable table) {
@@ -53,7 +54,9 @@ public record TableState(
         /** The corrections and deletes of the rows that the stream has. */
         STORED_ROWS,
         /** Also the rows that it lacks. */
-        ALL_ROWS
+        ALL_ROWS,
+        /** Also those that it has. With the delete of an old key, a listener may have deleted the row that it had got under the new one. */
+        EQUAL_ROWS
     }
 
     /**
@@ -65,7 +68,7 @@ public record TableState(
     public record Request(String id, Scope scope, @Nullable String failure) {}
 
     public boolean lacksKey() {
-        return shape != null && !shape.hasKey();
+        return shape != null && shape.key().isEmpty();
     }
 
     public boolean isRequested(Request running) {
@@ -74,7 +77,7 @@ public record TableState(
 
     /** The resync of a table without a key repeats all rows, and listeners cannot recognize them. So an operator decides. */
     public TableState doubted(String reason, Scope scope) {
-        return lacksKey() && request == null ? new TableState(shape, sample, reason, null) : requested(reason, scope);
+        return lacksKey() && request == null ? withoutRequest(reason) : requested(reason, scope);
     }
 
     public TableState requested(String reason, Scope scope) {
@@ -82,9 +85,9 @@ public record TableState(
         return new TableState(shape, sample, reason, newRequest(widest));
     }
 
-    /** A resync that is due reports the differences too. */
+    /** A resync that is due reports the differences too, and rows without a key cannot be compared. */
     public TableState withDryRun() {
-        return request != null ? this : new TableState(shape, sample, doubt, newRequest(Scope.DRY_RUN));
+        return request != null || lacksKey() ? this : new TableState(shape, sample, doubt, newRequest(Scope.DRY_RUN));
     }
 
     private static Request newRequest(Scope scope) {
@@ -95,6 +98,10 @@ public record TableState(
         return isRequested(running)
                 ? new TableState(shape, sample, doubt, new Request(running.id(), running.scope(), failure))
                 : this;
+    }
+
+    public TableState withoutRequest(@Nullable String remainingDoubt) {
+        return new TableState(shape, sample, remainingDoubt, null);
     }
 
     public TableState withSample(Sample newer) {

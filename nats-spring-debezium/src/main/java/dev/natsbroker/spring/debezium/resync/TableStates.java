@@ -47,18 +47,16 @@ public record TableStates(
         return new TableStates(epoch, newestOid, changed, streams, maySkipLog);
     }
 
-    /** Ends a resync, unless another has been requested since it began. A table that is gone is then forgotten. */
+    /** Ends a resync, unless another has been requested since it began. */
     public TableStates finished(String table, Request running, @Nullable String remainingDoubt) {
+        return of(table).isRequested(running) ? settled(table, remainingDoubt) : this;
+    }
+
+    /** Without the request for a table. One that is gone is forgotten. */
+    public TableStates settled(String table, @Nullable String remainingDoubt) {
         TableState state = of(table);
-        if (!state.isRequested(running)) {
-            return this;
-        }
         Map<String, TableState> changed = new TreeMap<>(tables);
-        changed.compute(
-                table,
-                (any, old) -> state.shape() == null
-                        ? null
-                        : new TableState(state.shape(), state.sample(), remainingDoubt, null));
+        changed.compute(table, (any, old) -> state.shape() == null ? null : state.withoutRequest(remainingDoubt));
         return new TableStates(epoch, newestOid, changed, streams, maySkipLog);
     }
 

@@ -1,15 +1,23 @@
 package dev.natsbroker.spring.debezium.resync;
 
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.KeyExistsException;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.RevisionMismatchException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -37,7 +45,7 @@ public final class TableStore {
             BucketEntry<byte[]> entry = entry(statesKey());
             TableStates old = statesIn(entry);
             TableStates changed = change.apply(old);
-            if (changed.equals(old) || tryWrite(entry, json.writeValueAsBytes(changed))) {
+            if (changed.equals(old) || tryWrite(entry, bytesOf(changed))) {
                 return changed;
             }
         }
@@ -61,8 +69,24 @@ public final class TableStore {
         return valueOf(entry(reportKey(table)), ResyncReport.class);
     }
 
-    public void save(String table, ResyncReport report) {
-        bucket.put(reportKey(table), json.writeValueAsBytes(report));
+    /** Replaces the report, or deletes it for a table that is gone. */
+    public void save(String table, @Nullable ResyncReport report) {
+        if (report == null) {
+            bucket.delete(reportKey(table));
+        } else {
+            bucket.put(reportKey(table), bytesOf(report));
+        }
+    }
+
+    /** Compressed, so that the states of many thousand tables fit into one message. */
+    private byte[] bytesOf(Object value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream zipped = new GZIPOutputStream(bytes)) {
+            zipped.write(json.writeValueAsBytes(value));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
     }
 
     private TableStates statesIn(@Nullable BucketEntry<byte[]> entry) {
@@ -71,7 +95,17 @@ public final class TableStore {
 
     private <T> @Nullable T valueOf(@Nullable BucketEntry<byte[]> entry, Class<T> type) {
         byte[] value = entry == null ? null : entry.value();
-        return value == null ? null : json.readValue(value, type);
+        if (entry == null || value == null) {
+            return null;
+        }
+        try (GZIPInputStream zipped = new GZIPInputStream(new ByteArrayInputStream(value))) {
+            return json.readValue(zipped, type);
+        } catch (IOException | JacksonException e) {
+            throw new NatsException(
+                    "The key '" + entry.key() + "' beside the source's position cannot be read: " + e.getMessage()
+                            + "; delete it, and resync all tables",
+                    e);
+        }
     }
 
     private @Nullable BucketEntry<byte[]> entry(String key) {
