@@ -121,6 +121,23 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- Where the internal types are that the documented ones use; the plugin's legacy mode names no source path. -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
+            <!-- The internal packages. -->
+            <sourceFileExcludes>
+              <sourceFileExclude>dev/natsbroker/spring/debezium/catalog/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/debezium/decoding/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/debezium/resync/*.java</sourceFileExclude>
+            </sourceFileExcludes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

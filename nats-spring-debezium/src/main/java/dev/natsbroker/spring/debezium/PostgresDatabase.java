@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.catalog.Catalog;
 import dev.natsbroker.spring.debezium.catalog.Connections;
 import dev.natsbroker.spring.debezium.catalog.DefaultPublication;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,12 @@ final class PostgresDatabase {
                 ARRAY['proto_version', '1', 'publication_names', ?::text]
                 || CASE WHEN current_setting('server_version_num')::int >= 140000 THEN ARRAY['messages', 'true'] END)
             WHERE lsn = ?::pg_lsn AND chr(get_byte(data, 0)) IN ('C', 'M')
+            """;
+
+    private static final String WRITERS = """
+            WITH RECURSIVE tree (oid) AS (SELECT ?::oid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = tree.oid)
+            SELECT ARRAY(SELECT DISTINCT virtualtransaction FROM pg_locks JOIN tree ON relation = tree.oid JOIN pg_database d ON d.oid = database
+                         WHERE mode = 'RowExclusiveLock' AND datname = current_database())
             """;
 
     /** A commit has its letter, flags and two LSNs, and then its time. */
@@ -154,6 +162,17 @@ final class PostgresDatabase {
                 ResultSet::next,
                 slotName(),
                 plugin);
+    }
+
+    /** The open transactions that write to the table or its partitions. */
+    Set<String> writersOf(CapturedTable table) {
+        return query(
+                WRITERS,
+                row -> {
+                    row.next();
+                    return Set.of((String[]) row.getArray(1).getArray());
+                },
+                Long.toString(table.oid()));
     }
 
     Catalog catalog() {

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.debezium.Position.Offset;
 import dev.natsbroker.spring.debezium.PostgresDatabase.Facts;
 import dev.natsbroker.spring.debezium.PostgresDatabase.Slot;
+import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.catalog.Catalog;
 import dev.natsbroker.spring.debezium.resync.Markers;
 import dev.natsbroker.spring.debezium.resync.TableStore;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -194,6 +196,10 @@ final class PostgresLog implements ChangeLog {
 
     Catalog catalog() {
         return database.catalog();
+    }
+
+    Set<String> writersOf(CapturedTable table) {
+        return database.writersOf(table);
     }
 
     void maintainPublication() {

@@ -40,6 +40,9 @@ final class Resync implements AutoCloseable {
 
     /** Its calls throw a {@link CancellationException} if the resync is no longer wanted. */
     interface Owner {
+        /** Whether the transactions have ended that wrote to the table at the first call. */
+        boolean haveWritersEnded(CapturedTable table);
+
         /** Waits until all that is committed now is stored, and makes sure that the table's definition has not changed. */
         void catchUp();
 
@@ -48,6 +51,8 @@ final class Resync implements AutoCloseable {
     }
 
     private enum Phase {
+        /** What an open transaction wrote before the table was published will never come from the log. */
+        AWAITING_WRITERS,
         /** The engine may still have changes from before the reason for the resync. */
         CATCHING_UP,
         READING_KEYS,
@@ -71,7 +76,7 @@ final class Resync implements AutoCloseable {
     private final Set<String> allSubjects = new TreeSet<>();
     private final List<String> suspects = new ArrayList<>();
 
-    private Phase phase = Phase.CATCHING_UP;
+    private Phase phase = Phase.AWAITING_WRITERS;
     private @Nullable TableReader reader;
     private List<String> readUpTo = List.of();
     private KeyHashes keys = new KeyHashes(KEYS_MAX);
@@ -108,6 +113,8 @@ final class Resync implements AutoCloseable {
         stored.refresh();
         try {
             phase = switch (phase) {
+                case AWAITING_WRITERS ->
+                    table == null || owner.haveWritersEnded(table) ? Phase.CATCHING_UP : Phase.AWAITING_WRITERS;
                 case CATCHING_UP -> begin();
                 case READING_KEYS -> readKeys();
                 case DELETING -> delete();
@@ -127,6 +134,7 @@ final class Resync implements AutoCloseable {
 
     private Phase begin() {
         gate.watch(id);
+
         owner.catchUp();
         Sample sample = gate.sampleOf(id);
         allSubjects.add(

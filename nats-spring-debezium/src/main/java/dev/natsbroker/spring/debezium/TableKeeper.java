@@ -11,6 +11,7 @@ import dev.natsbroker.spring.debezium.resync.TableStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import org.springframework.util.backoff.ExponentialBackOff;
 final class TableKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TableKeeper.class);
     private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration WRITERS_PERIOD = Duration.ofMillis(500);
     private static final BackOff BACK_OFF = new ExponentialBackOff(500, 2);
 
     /** A resync that fails so often in a row makes way for the others, and begins again after them. */
@@ -157,6 +159,7 @@ final class TableKeeper implements AutoCloseable {
         private BackOffExecution delays = BACK_OFF.start();
         private Instant nextStep = Instant.MIN;
         private int failures;
+        private @Nullable Set<String> writers;
 
         Attempt(String table, BooleanSupplier isRunning) {
             this.table = table;
@@ -236,6 +239,15 @@ final class TableKeeper implements AutoCloseable {
                 close();
             }
             states = store.update(all -> all.with(table, state -> state.withFailure(request, problem)));
+        }
+
+        @Override
+        public boolean haveWritersEnded(CapturedTable written) {
+            Set<String> open = new HashSet<>(database.writersOf(written));
+            Optional.ofNullable(writers).ifPresent(open::retainAll);
+            writers = open;
+            nextStep = open.isEmpty() ? Instant.MIN : source.clock().instant().plus(WRITERS_PERIOD);
+            return open.isEmpty();
         }
 
         @Override

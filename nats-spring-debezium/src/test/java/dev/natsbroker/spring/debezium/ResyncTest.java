@@ -4,9 +4,14 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.debezium.resync.ResyncReport;
 import dev.natsbroker.spring.debezium.resync.ResyncReport.Keys;
+import dev.natsbroker.spring.debezium.resync.StreamReader;
+import dev.natsbroker.spring.debezium.resync.StreamReader.Page;
 import dev.natsbroker.spring.debezium.resync.TableReader;
+import io.nats.client.PurgeOptions;
+import io.nats.client.api.StorageType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -289,9 +294,51 @@ class ResyncTest extends PostgresFixture {
         endpoint.resync(name, ORDERS, false);
 
         awaitDown(instance, "its resync has failed", "row-level security");
-        jdbc.execute("ALTER TABLE orders DISABLE ROW LEVEL SECURITY");
+        jdbc.execute("CREATE POLICY everything ON orders USING (true)");
         assertInStep();
         assertThat(briefs()).containsExactly("r 1");
+    }
+
+    @Test
+    void shouldWaitForATransactionThatWroteBeforeTheTableWasPublished() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute("CREATE PUBLICATION nats_" + name);
+        instance = startAndCatchUp();
+        try (var writer = jdbc.getDataSource().getConnection();
+                var insert = writer.createStatement()) {
+            writer.setAutoCommit(false);
+            insert.execute("INSERT INTO orders VALUES (1)");
+            jdbc.execute("ALTER PUBLICATION nats_" + name + " ADD TABLE orders");
+            for (int heartbeats = 0; heartbeats < 8; heartbeats++) {
+                jdbc.execute("SELECT pg_logical_emit_message(true, 'progress', '')");
+                awaitCaughtUp();
+            }
+            awaitDown(instance, "[public.orders]", "a resync is due or running");
+            writer.commit();
+        }
+
+        assertInStep();
+    }
+
+    @Test
+    void shouldListEachSubjectThatStaysWhileOthersAreRemovedBetweenTwoPages() throws Exception {
+        streams.addStream(stream().storageType(StorageType.Memory).build());
+        String table = "cdc." + name + ".many.";
+        for (int key = 100_000; key <= 201_000; key++) {
+            if (key % 1_000 == 0) {
+                nats.jetStream().publish(table + key, null);
+            } else {
+                nats.publish(table + key, null);
+            }
+        }
+        StreamReader reader = new StreamReader(start("enabled=false").bean(JetStreamOperations.class), StateStore.JSON);
+
+        Page first = reader.subjects(name, table + "*", Page.BEFORE_FIRST);
+        streams.purgeStream(name, PurgeOptions.builder().sequence(500).build());
+        Page second = reader.subjects(name, table + "*", first);
+
+        assertThat(List.of(first, second)).map(Page::isFinal).containsExactly(false, true);
+        assertThat(second.subjects()).hasSize(1_001).startsWith(table + 200_000);
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.List;
  * @param selection a hash of the key and the columns that the configuration chooses
  * @param key a hash of the names and types of the columns in the key of Debezium's records; empty if those have none
  * @param uniqueColumns columns of an index that are unique and never null; empty if there are none
+ * @param hasHiddenRows whether row-level security can hide some from the source
  * @param isPublished whether PostgreSQL sends all inserts, updates and deletes that the source does not skip
  */
 public record CapturedTable(
@@ -23,6 +24,7 @@ public record CapturedTable(
         String selection,
         String key,
         List<String> uniqueColumns,
+        boolean hasHiddenRows,
         boolean isPublished) {
     public boolean hasKey() {
         return !key.isEmpty();

@@ -71,6 +71,7 @@ public record Catalog(
                         .findFirst()
                         .map(UniqueIndex::columns)
                         .orElse(List.of()),
+                table.access().hasHiddenRows(),
                 isPublished);
     }
 }

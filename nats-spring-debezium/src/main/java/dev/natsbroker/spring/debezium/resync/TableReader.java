@@ -37,9 +37,8 @@ public final class TableReader implements AutoCloseable {
     /** The driver holds that many rows, however wide they are. */
     private static final int FETCH_ROWS = 32;
 
-    /** Without row security, a query fails where a policy would hide rows. Those would be taken for deleted. */
     private static final String BEGIN =
-            "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL row_security = off; SET LOCAL lock_timeout = '5s'";
+            "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL lock_timeout = '5s'";
 
     /**
      * A part of the table that was read.
@@ -176,6 +175,10 @@ public final class TableReader implements AutoCloseable {
     }
 
     private <T> T inTransaction(Query<T> query) {
+        if (table.hasHiddenRows()) {
+            throw new NatsException("Rows of " + table.id()
+                    + " that row-level security hides would be taken for deleted; give the user BYPASSRLS");
+        }
         try {
             database.setAutoCommit(false);
             try {
