@@ -91,7 +91,9 @@ final class EngineProperties {
         if (isPostgres()) {
             values.putAll(Decoding.PROPERTIES);
             values.merge(
-                    "post.processors", "large-values", (others, own) -> others.isBlank() ? others : own + "," + others);
+                    "post.processors", "large-values", (others, own) -> others.isBlank() ? "" : own + "," + others);
+            // Debezium would look for a post-processor with an empty name.
+            values.remove("post.processors", "");
         }
         values.put("errors.max.retries", "0");
         values.put("offset.storage", SeededOffsetStore.class.getName());

@@ -170,4 +170,14 @@ class LargeValuesTest extends PostgresFixture {
                         change.brief() + " " + change.after().path("weights").size())
                 .containsExactlyInAnyOrder("r 1 1000", "u 1 0", "d 1 0", "c 2 1000");
     }
+
+    @Test
+    void shouldLeaveThePlaceholderWithoutPostProcessors() throws Exception {
+        startAndCatchUp("properties.post.processors=");
+
+        jdbc.execute("UPDATE orders SET paid = TRUE");
+        awaitCaughtUp();
+
+        assertThat(notes()).containsExactly(LARGE, "__debezium_unavailable_value");
+    }
 }

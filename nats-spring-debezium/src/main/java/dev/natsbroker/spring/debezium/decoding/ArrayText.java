@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Splits PostgreSQL's text of an array. The driver would also convert the elements, in the time zone of the JVM and with less precision. */
+/** Splits PostgreSQL's text of an array. The driver would also convert the elements, and fails on some, such as NaN. */
 final class ArrayText {
     private final String text;
     private int at;
