@@ -107,6 +107,10 @@ final class Resync implements AutoCloseable {
         return Objects.equals(table, gate.catalog().tables().get(id));
     }
 
+    boolean hasBegunToRead() {
+        return phase.compareTo(Phase.CATCHING_UP) > 0;
+    }
+
     /** Does the work for one chunk. Returns the report after the last one. */
     @Nullable
     ResyncReport step() {

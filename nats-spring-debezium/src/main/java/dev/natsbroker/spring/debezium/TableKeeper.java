@@ -275,10 +275,13 @@ final class TableKeeper implements AutoCloseable {
             }
         }
 
-        /** A newer request for the same work waits, since a reason that recurs would otherwise let no resync end. */
+        /** Once it reads, a newer request for the same work waits, since a reason that recurs would otherwise let no resync end. */
         private boolean isSuperseded() {
             Request latest = states.of(table).request();
-            return latest == null || latest.scope() != request.scope();
+            return latest == null
+                    || (resync.hasBegunToRead()
+                            ? latest.scope() != request.scope()
+                            : !latest.id().equals(request.id()));
         }
 
         private void requireWanted() {

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param definition a hash of its name, columns, key and partitions, whatever the source's configuration
  * @param earlierDefinitions what that hash was, if it has only got columns without a default since then
- * @param publication a hash of the publication and of the table's entry in it, whatever the source's configuration
+ * @param publication a hash of the publication and of the table's entry in it, whatever the source's configuration; empty without a publication
  * @param selection a hash of the key and the columns that the configuration chooses
  * @param key a hash of the names and types of the columns in the key of Debezium's records; empty if those have none
  * @param uniqueColumns columns of an index that are unique and never null; empty if there are none

@@ -76,7 +76,7 @@ final class Fingerprints {
                 Optional.ofNullable(publication.schemas().get(each.schema())).ifPresent(parts::add);
             });
         });
-        return hash(parts);
+        return parts.isEmpty() ? "" : hash(parts);
     }
 
     /** Also changes when the chosen key becomes unique, or the user comes to see all rows: the stream may lack some from before. */

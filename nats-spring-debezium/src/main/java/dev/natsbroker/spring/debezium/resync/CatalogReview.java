@@ -66,8 +66,7 @@ public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot,
     }
 
     private Shape shapeOf(CapturedTable table) {
-        boolean awaitsPublication =
-                isInSnapshot && catalog.tables().values().stream().noneMatch(CapturedTable::isPublished);
+        boolean awaitsPublication = isInSnapshot && table.publication().isEmpty();
         return awaitsPublication ? Shape.of(table).withoutPublication() : Shape.of(table);
     }
 

@@ -47,9 +47,17 @@ public record TableStates(
         return new TableStates(epoch, newestOid, changed, streams, maySkipLog);
     }
 
-    /** Ends a resync, unless another has been requested since it began. */
+    /** Ends a resync, unless another has been requested since it began. That one need not repeat the equal rows again. */
     public TableStates finished(String table, Request running, @Nullable String remainingDoubt) {
-        return of(table).isRequested(running) ? settled(table, remainingDoubt) : this;
+        TableState state = of(table);
+        if (state.isRequested(running)) {
+            return settled(table, remainingDoubt);
+        }
+        String reason = state.doubt();
+        boolean hasRepeatedAll = running.scope() == Scope.EQUAL_ROWS && state.request() != null;
+        return hasRepeatedAll && reason != null
+                ? with(table, old -> old.withoutRequest(null).requested(reason, Scope.ALL_ROWS))
+                : this;
     }
 
     /** Without the request for a table. One that is gone is forgotten. */
