@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowRecords implements AutoCloseable {
     private final PostgresConnectorConfig connector;
+    private final Definitions definitions;
     private final Table table;
     private final TableSchema schema;
     private final String topic;
@@ -52,7 +53,7 @@ final class RowRecords implements AutoCloseable {
             TableId id,
             Clock clock)
             throws SQLException {
-        Definitions definitions = startServices(properties, connector, database);
+        this.definitions = startServices(properties, connector, database);
         this.connector = connector;
         this.table = definitions.load(database, id);
         this.schema = definitions.schemaFor(id);
@@ -140,7 +141,8 @@ final class RowRecords implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (transforms) {
+        try (transforms;
+                definitions) {
             connector.getServiceRegistry().close();
         }
     }
