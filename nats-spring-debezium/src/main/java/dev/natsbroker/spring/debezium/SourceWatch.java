@@ -73,13 +73,8 @@ final class SourceWatch {
     }
 
     private Optional<String> rewoundStream(SourceState state) {
-        try {
-            return TargetStreams.rewound(source.jetStream(), state.streamEnds())
-                    .map(stream -> StreamEnds.describeLoss(source.name(), stream));
-        } catch (RuntimeException e) {
-            log.debug("The streams of source '{}' cannot be looked at now", source.name(), e);
-            return Optional.empty();
-        }
+        return TargetStreams.rewound(source.jetStream(), state.streamEnds())
+                .map(stream -> StreamEnds.describeLoss(source.name(), stream));
     }
 
     /** For applications without a health check. */
