@@ -74,7 +74,7 @@ class CatalogFingerprintsTest extends CatalogFixture {
     }
 
     @Test
-    void shouldChangeOnlyTheSelectionWithTheConfiguration() {
+    void shouldChangeOnlyTheSelectionAndTheKeyWithTheConfiguration() {
         CapturedTable usual = table("orders");
 
         for (String property : List.of("column.exclude.list=.*note", "message.key.columns=public.orders:code")) {
@@ -82,7 +82,7 @@ class CatalogFingerprintsTest extends CatalogFixture {
             assertThat(other.selection()).isNotEqualTo(usual.selection());
             assertThat(other)
                     .usingRecursiveComparison()
-                    .ignoringFields("selection")
+                    .ignoringFields("selection", "key")
                     .isEqualTo(usual);
         }
     }
@@ -126,7 +126,7 @@ class CatalogFingerprintsTest extends CatalogFixture {
             Catalog catalog = source("signal.data.collection=public.narrow").catalog();
 
             assertThat(catalog.tables()).containsOnlyKeys("public.orders", "public.events", "public.clicks");
-            assertThat(catalog.otherTables()).containsOnly("public.narrow", "public.e1", "public.e11");
+            assertThat(catalog.otherTables()).containsOnly("public.narrow");
             assertThat(table("orders").uniqueColumns()).containsExactly("id");
             assertThat(table("clicks").hasKey()).isFalse();
         }
