@@ -83,6 +83,17 @@
     <ratis.version>3.3.0</ratis.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
     <reactor-netty.version>1.4.0</reactor-netty.version>
+    <!-- The version of the Boot BOM; named here because that of the oldest Spring Boot has security advisories. -->
+    <netty.version>4.2.20.Final</netty.version>
+
+    <!--
+      What the installed and published POMs ask for. Gradle takes the highest version that anything asks for, so a newer one here would
+      raise half of an application's Spring Boot. Our own build has the versions above, from the profile `newest-spring-boot`.
+    -->
+    <oldest-spring-boot.version>4.1.0</oldest-spring-boot.version>
+    <oldest-spring-modulith.version>2.1.0</oldest-spring-modulith.version>
+    <!-- Of the line for that Spring Boot, the version that asks for our Netty. -->
+    <oldest-reactor-netty.version>1.3.9</oldest-reactor-netty.version>
 
     <!-- Test and analysis tools. -->
     <archunit.version>1.5.0</archunit.version>
@@ -135,16 +146,23 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
+        <version>${oldest-spring-boot.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.springframework.modulith</groupId>
         <artifactId>spring-modulith-bom</artifactId>
-        <version>${spring-modulith.version}</version>
+        <version>${oldest-spring-modulith.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -250,7 +268,7 @@
       <dependency>
         <groupId>io.projectreactor.netty</groupId>
         <artifactId>reactor-netty-http</artifactId>
-        <version>${reactor-netty.version}</version>
+        <version>${oldest-reactor-netty.version}</version>
         <exclusions>
           <exclusion>
             <groupId>io.netty</groupId>
@@ -265,7 +283,7 @@
       <dependency>
         <groupId>io.projectreactor.netty</groupId>
         <artifactId>reactor-netty-core</artifactId>
-        <version>${reactor-netty.version}</version>
+        <version>${oldest-reactor-netty.version}</version>
         <exclusions>
           <exclusion>
             <groupId>io.netty</groupId>
@@ -733,6 +751,64 @@
   </build>
 
   <profiles>
+    <!-- Active in a clone, and not for a POM in a repository. It repeats the dependencies, because its properties would get into the flattened POMs. -->
+    <profile>
+      <id>newest-spring-boot</id>
+      <activation>
+        <file>
+          <exists>${basedir}/pom.xml</exists>
+        </file>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-dependencies</artifactId>
+            <version>${spring-boot.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+          <dependency>
+            <groupId>org.springframework.modulith</groupId>
+            <artifactId>spring-modulith-bom</artifactId>
+            <version>${spring-modulith.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+          <dependency>
+            <groupId>io.projectreactor.netty</groupId>
+            <artifactId>reactor-netty-http</artifactId>
+            <version>${reactor-netty.version}</version>
+            <exclusions>
+              <exclusion>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-codec-http3</artifactId>
+              </exclusion>
+              <exclusion>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-resolver-dns-native-macos</artifactId>
+              </exclusion>
+            </exclusions>
+          </dependency>
+          <dependency>
+            <groupId>io.projectreactor.netty</groupId>
+            <artifactId>reactor-netty-core</artifactId>
+            <version>${reactor-netty.version}</version>
+            <exclusions>
+              <exclusion>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-handler-proxy</artifactId>
+              </exclusion>
+              <exclusion>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-resolver-dns-native-macos</artifactId>
+              </exclusion>
+            </exclusions>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+
     <!-- Adds the slow tests, whole sweeps, the samples, the check of the format, sources and Javadoc. -->
     <profile>
       <id>full</id>
