@@ -1,0 +1,7 @@
+nats:
+  broker:
+    embedded: true
+  jetstream:
+    streams:
+      GREETINGS:
+        subjects: greetings
