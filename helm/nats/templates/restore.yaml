@@ -34,9 +34,9 @@ that a further pod gets, has to be empty. Helm leaves them alone when they are n
 {{- end -}}
 
 {{- /*
-Snapshots are never of the same instant, so each server would take the older ones for rolled back, and the cluster would lose its quorum. This
-has them forget what they know of each other's generations: once for each backup, which a file on the volume records. The container stays
-as long as the StatefulSet, so that a claim that is added later gets that file while it is empty. Input: the root, the backup.
+Tells the server that its store was restored, or it would take the older snapshots of the others for rolled back: once for each backup, which
+restored-from records. The container stays as long as the StatefulSet, so that a claim that is added later gets that file while it is empty.
+A server before 0.6.0 would leave the request until its upgrade, when it does harm, so the step is done for it. Input: the root, the backup.
 */ -}}
 {{- define "nats.restoreContainer" -}}
 {{- $root := first . -}}
@@ -47,7 +47,11 @@ command:
   - -ec
   - |
     [ "$(cat "$1/restored-from" 2>/dev/null)" != "$2" ] || exit 0
-    rm -f "$1"/jetstream/cluster/*/*/log/generations
+    version=$(nats-server --version)
+    case $version in
+      *'natsbroker 0.'[1-5].*) rm -f "$1"/jetstream/cluster/*/*/log/generations "$1"/jetstream/\$G/nats-broker/cluster/*/*/log/generations ;;
+      *natsbroker*) : >"$1/restore-pending" ;;
+    esac
     sync -f "$1"
     echo "$2" >"$1/restored-from"
     sync -f "$1"

@@ -3,6 +3,7 @@ package dev.natsbroker.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.BrokerVersion;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
@@ -16,7 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restoring a release from volume snapshots. {@code .ci/check-chart} has the cases that depend on what is installed. */
 class RestoreTest {
@@ -25,6 +30,9 @@ class RestoreTest {
             "StatefulSet/nats: {spec: {volumeClaimTemplates: [{metadata: {name: nats-js, annotations: {nats-broker/restored-from: monday}}, spec: {resources: {requests: {storage: 10Gi}}}}]}}";
     private static final String RESTORED_BY_HAND =
             "config: {jetstream: {fileStore: {pvc: {merge: {metadata: {annotations: {helm.sh/resource-policy: keep, nats-broker/restored-from: monday}}}}}}}";
+
+    @TempDir
+    private Path programs;
 
     @Test
     void shouldCreateEachClaimFromItsSnapshotAndKeepIt() {
@@ -73,28 +81,62 @@ class RestoreTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldPrepareTheStoreOfAServerOnceForEachBackup(@TempDir Path folder) throws IOException {
         Path store = folder.resolve("a");
         runCluster(folder);
         assertThat(generationsIn(store)).isNotEmpty();
 
-        prepare(store, "monday");
-        assertThat(generationsIn(store)).isEmpty();
+        assertThat(keepsGenerations(folder, "monday")).isFalse();
 
         runCluster(folder);
-        prepare(store, "monday");
-        assertThat(generationsIn(store)).isNotEmpty();
-        prepare(store, "tuesday");
-        assertThat(generationsIn(store)).isEmpty();
+        assertThat(keepsGenerations(folder, "monday")).isTrue();
+        assertThat(keepsGenerations(folder, "tuesday")).isFalse();
     }
 
-    private static void prepare(Path store, String backup) {
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldLeaveAVolumeAloneThatAnEarlierChartHasRestored(@TempDir Path store) throws IOException {
+        Files.writeString(store.resolve("restored-from"), "monday\n");
+
+        prepare(store, "monday", BrokerVersion.product());
+
+        assertThat(store.resolve("restore-pending")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jetstream", "jetstream/$G/nats-broker"})
+    @EnabledOnOs(OS.LINUX)
+    void shouldPrepareTheStoreItselfForAnOlderImage(String home, @TempDir Path store) throws IOException {
+        Path log = Files.createDirectories(store.resolve(home).resolve("cluster/1f/meta/log"));
+        Files.createFile(log.resolve("generations"));
+
+        prepare(store, "monday", "natsbroker 0.5.0");
+
+        assertThat(generationsIn(store)).isEmpty();
+        assertThat(store.resolve("restore-pending")).doesNotExist();
+    }
+
+    /** Starts the pod of server a. The server creates the files again at once, so a second name tells the old ones. */
+    private boolean keepsGenerations(Path folder, String backup) throws IOException {
+        Path file = generationsIn(folder.resolve("a")).get(0);
+        Path old = Files.createLink(Files.createTempDirectory(folder, "old").resolve("link"), file);
+        prepare(folder.resolve("a"), backup, BrokerVersion.product());
+        start(folder, "a", "").stop();
+        return Files.exists(file) && Files.isSameFile(file, old);
+    }
+
+    /** Runs the init container in an image whose server has this version. */
+    private void prepare(Path store, String backup, String version) throws IOException {
+        Path server = Files.writeString(programs.resolve("nats-server"), "#!/bin/sh\necho " + version);
+        assertThat(server.toFile().setExecutable(true)).isTrue();
         Release release = Chart.render(
                 CLUSTER,
                 "{restoreFrom: %s, config: {jetstream: {fileStore: {dir: '%s'}}}}".formatted(backup, store),
                 "podTemplate: {merge: {spec: {initContainers: [{name: own}]}}}");
         List<Object> command = Release.list(Release.at(release.pod(), "initContainers", 1, "command"));
-        Command.run(command.stream().map(Object::toString).toArray(String[]::new));
+        Stream<String> path = Stream.of("env", "PATH=" + programs + ":" + System.getenv("PATH"));
+        Command.run(Stream.concat(path, command.stream()).map(Object::toString).toArray(String[]::new));
     }
 
     private static void runCluster(Path folder) {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
+import dev.natsbroker.broker.jetstream.engine.disk.RestoredStore;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
@@ -159,6 +160,11 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     private void recover() throws IOException {
+        if (RestoredStore.prepareIfRequested(setup.disk(), setup.options().dataDirectory(), root.cluster())) {
+            setup.log()
+                    .info(
+                            "JetStream: the store was restored from a backup, so older copies on the other servers are accepted");
+        }
         giveUpReserve();
         for (Path temporary : setup.disk().list(root.scratch())) {
             setup.disk().discard(temporary);
