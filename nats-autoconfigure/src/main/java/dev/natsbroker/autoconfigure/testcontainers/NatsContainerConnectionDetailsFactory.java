@@ -2,23 +2,43 @@ package dev.natsbroker.autoconfigure.testcontainers;
 
 import dev.natsbroker.autoconfigure.client.ContainerLogin;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
+import java.lang.reflect.Method;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
+import org.springframework.util.ReflectionUtils;
 import org.testcontainers.containers.GenericContainer;
 
 /**
- * Creates connection details for a {@code GenericContainer} of the image {@code nats}, or any with {@code @ServiceConnection(name = "nats")},
- * with credentials from its environment or command; see {@link ContainerLogin}.
+ * Creates connection details for a {@code GenericContainer} of the image {@code nats} or {@code nats-broker}, or any with
+ * {@code @ServiceConnection(name = "nats")}, with credentials from its environment or command; see {@link ContainerLogin}.
  */
 final class NatsContainerConnectionDetailsFactory
         extends ContainerConnectionDetailsFactory<GenericContainer<?>, NatsConnectionDetails> {
+    private static final String OWN_IMAGE = "nats-broker";
     private static final int CLIENT_PORT = 4222;
 
     NatsContainerConnectionDetailsFactory() {
-        super("nats");
+        super(List.of("nats", OWN_IMAGE));
+    }
+
+    @Override
+    protected boolean sourceAccepts(
+            ContainerConnectionSource<GenericContainer<?>> source, Class<?> containerType, Class<?> detailsType) {
+        String name = connectionNameOf(source);
+        return name != null && name.endsWith("/" + OWN_IMAGE)
+                ? source.accepts(name, containerType, detailsType)
+                : super.sourceAccepts(source, containerType, detailsType);
+    }
+
+    /** The name includes the image's namespace, which is the user's choice. Spring Boot's API can only compare it as a whole. */
+    private static @Nullable String connectionNameOf(ContainerConnectionSource<?> source) {
+        Method getter = ReflectionUtils.findMethod(ContainerConnectionSource.class, "getConnectionName");
+        return getter != null && getter.trySetAccessible()
+                ? (String) ReflectionUtils.invokeMethod(getter, source)
+                : null;
     }
 
     @Override

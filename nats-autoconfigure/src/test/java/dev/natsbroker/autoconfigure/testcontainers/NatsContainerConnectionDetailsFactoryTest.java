@@ -9,8 +9,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.testcontainers.context.ImportTestcontainers;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -21,6 +24,8 @@ import org.testcontainers.utility.DockerImageName;
 /** With containers that are not started, but say that they are where the broker of the test is: there need be no Docker. */
 @Tag("full")
 class NatsContainerConnectionDetailsFactoryTest {
+    private static final String DIGEST = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
+
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
 
@@ -39,6 +44,35 @@ class NatsContainerConnectionDetailsFactoryTest {
             assertThat(context.getBean(Connection.class).getServerInfo().getServerId())
                     .isEqualTo(NATS.broker().serverId());
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nats-broker",
+                "acme/nats-broker:0.6.0",
+                "localhost:5000/nats-broker",
+                "example.com:5000/a/b/nats-broker@sha256:" + DIGEST,
+                "acme/nats-broker@sha256:" + DIGEST
+            })
+    void shouldRecognizeOurImage(String image) {
+        WithoutName.broker = new NotStarted(image).withCommand("--auth", "s3cret");
+
+        contextRunner
+                .withUserConfiguration(WithoutName.class)
+                .run(context -> assertThat(
+                                context.getBean(NatsConnectionDetails.class).getToken())
+                        .isEqualTo("s3cret"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my-nats-broker", "nats-broker/console", "redis:nats-broker", "acme/nats"})
+    void shouldPassOverOtherImages(String image) {
+        WithoutName.broker = new NotStarted(image);
+
+        contextRunner
+                .withUserConfiguration(WithoutName.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("No ConnectionDetails found"));
     }
 
     @Test
@@ -62,6 +96,13 @@ class NatsContainerConnectionDetailsFactoryTest {
                 .run(context -> assertThat(
                                 context.getBean(NatsConnectionDetails.class).getToken())
                         .isEqualTo("s3cret"));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportTestcontainers
+    static class WithoutName {
+        @ServiceConnection
+        static GenericContainer<?> broker = new NotStarted();
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -92,8 +133,21 @@ class NatsContainerConnectionDetailsFactoryTest {
     }
 
     private static final class NotStarted extends GenericContainer<NotStarted> {
+        private final String image;
+
         NotStarted() {
-            super(DockerImageName.parse("nats:2.12"));
+            this("nats:2.12");
+        }
+
+        NotStarted(String image) {
+            super(DockerImageName.parse(image));
+            this.image = image;
+        }
+
+        /** The inherited method pulls the image. */
+        @Override
+        public String getDockerImageName() {
+            return image;
         }
 
         @Override

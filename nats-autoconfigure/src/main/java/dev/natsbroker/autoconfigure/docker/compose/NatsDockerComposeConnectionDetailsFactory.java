@@ -10,15 +10,14 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Creates connection details for the {@code nats} services of a compose file, with credentials from their environment or command; see
+ * Creates connection details for the {@link NatsServices} of a compose file, with credentials from their environment or command; see
  * {@link ContainerLogin}.
  */
 final class NatsDockerComposeConnectionDetailsFactory
         extends DockerComposeConnectionDetailsFactory<NatsConnectionDetails> {
-    private static final int CLIENT_PORT = 4222;
 
     NatsDockerComposeConnectionDetailsFactory() {
-        super("nats");
+        super(source -> NatsServices.includes(source.getRunningService()));
     }
 
     @Override
@@ -34,8 +33,9 @@ final class NatsDockerComposeConnectionDetailsFactory
 
         NatsDockerComposeConnectionDetails(RunningService service) {
             super(service);
-            this.url = "nats://" + service.host() + ":" + service.ports().get(CLIENT_PORT);
-            this.login = ContainerLogin.of(service.env(), ComposeCommand.of(service));
+            this.url = "nats://" + service.host() + ":" + service.ports().get(NatsServices.CLIENT_PORT);
+            this.login =
+                    ContainerLogin.of(service.env(), ComposeFile.of(service).command(ComposeFile.nameOf(service)));
             this.sslBundle = getSslBundle(service);
         }
 

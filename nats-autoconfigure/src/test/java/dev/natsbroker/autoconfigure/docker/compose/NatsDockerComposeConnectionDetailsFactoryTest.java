@@ -12,6 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetailsFactories;
 import org.springframework.boot.docker.compose.core.ConnectionPorts;
 import org.springframework.boot.docker.compose.core.DockerComposeFile;
@@ -22,6 +25,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 class NatsDockerComposeConnectionDetailsFactoryTest {
+    private static final String DIGEST = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     private static final Path CERTIFICATES =
             Path.of("../nats-broker/src/test/resources/tls").toAbsolutePath();
 
@@ -44,6 +48,53 @@ class NatsDockerComposeConnectionDetailsFactoryTest {
         assertThat(details.getPassword()).isNull();
         assertThat(details.getToken()).isNull();
         assertThat(details.getSslBundle()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nats-broker",
+                "acme/nats-broker:0.6.0",
+                "localhost:5000/nats-broker",
+                "example.com:5000/a/b/nats-broker:1@sha256:" + DIGEST,
+                "acme/nats-broker@sha256:" + DIGEST
+            })
+    void shouldFindServicesOfOurImage(String image) throws Exception {
+        assertThat(detailsOf(new Service(image, Map.of("NATS_TOKEN", "s3cret"), Map.of())))
+                .extracting(NatsConnectionDetails::getToken)
+                .isEqualTo("s3cret");
+        assertThat(detailsOf(
+                        new Service(image, Map.of(), Map.of("org.springframework.boot.service-connection", "other"))))
+                .isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my-nats-broker", "nats-broker/console", "redis:nats-broker", "acme/nats"})
+    void shouldPassOverOtherImages(String image) throws Exception {
+        assertThat(detailsOf(new Service(image, Map.of(), Map.of()))).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image: postgres                                | image: nats-broker, ports: [4222]                            | true
+            image: nats-broker, ports: ["4223:4222"]       | image: postgres                                              | false
+            image: "${UNSET:-nats-broker}", ports: [4222]  | image: postgres                                              | false
+            image: nats-broker                             | image: nats, profiles: [other]                               | true
+            image: "${UNSET}"                              | image: nats, labels: {org.springframework.boot.ignore: true} | true
+            build: .                                       | image: "nats:2"                                              | false
+            build: .                                       | labels: {org.springframework.boot.service-connection: nats}  | false
+            build: .                                       | labels: [org.springframework.boot.service-connection=nats]   | false
+            """)
+    void shouldConnectToOneOfSeveralServers(String above, String below, boolean isChosen, @TempDir Path folder)
+            throws Exception {
+        Path file = Files.writeString(
+                folder.resolve("compose.yaml"),
+                "services: {z: {%s}, broker: {image: nats-broker, ports: [4222]}, a: {%s}}".formatted(above, below));
+
+        NatsConnectionDetails details =
+                detailsOf(new Service("nats-broker", Map.of(), Map.of(), DockerComposeFile.of(file.toFile())));
+
+        assertThat(details != null).isEqualTo(isChosen);
     }
 
     @Test

@@ -23,42 +23,77 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * Reads the {@code command} of a service from its compose file, since Docker's responses do not include it. Variables are resolved from the
+ * What a compose file says of its services, where Docker's responses do not include it. Variables are resolved from the
  * environment of this process and from the {@code .env} file next to the compose file.
  */
-final class ComposeCommand {
-    private static final Logger log = LoggerFactory.getLogger(ComposeCommand.class);
+final class ComposeFile {
+    private static final Logger log = LoggerFactory.getLogger(ComposeFile.class);
     private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|[^\\s\"'])+");
     private static final Pattern QUOTES = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
     private static final PropertyPlaceholderHelper VARIABLES =
             new PropertyPlaceholderHelper("${", "}", ":-", null, true);
 
+    private static final ComposeFile EMPTY = new ComposeFile(Map.of(), new Properties());
+
+    private final Map<?, ?> services;
     private final Properties env;
 
-    private ComposeCommand(Properties env) {
+    private ComposeFile(Map<?, ?> services, Properties env) {
+        this.services = services;
         this.env = env;
     }
 
-    /** The arguments of the command; empty if the service has no command or its file cannot be read. */
-    static List<String> of(RunningService service) {
+    /** The file of a service; empty if it cannot be read. */
+    static ComposeFile of(RunningService service) {
         DockerComposeFile file = service.composeFile();
         if (file == null) {
-            return List.of();
+            return EMPTY;
         }
         try {
             YamlMapFactoryBean yaml = new YamlMapFactoryBean();
             yaml.setResources(
                     file.getFiles().stream().map(FileSystemResource::new).toArray(Resource[]::new));
-            Object command = find(yaml.getObject(), "services", nameIn(service), "command");
-            return new ComposeCommand(envBeside(file.getFiles().get(0))).words(command);
+            return find(yaml.getObject(), "services") instanceof Map<?, ?> services
+                    ? new ComposeFile(services, envBeside(file.getFiles().get(0)))
+                    : EMPTY;
         } catch (RuntimeException | NoClassDefFoundError e) { // NoClassDefFoundError: SnakeYAML is absent
             log.warn("The command of service '{}' cannot be read from {}: {}", service.name(), file, e.getMessage());
-            return List.of();
+            return EMPTY;
         }
     }
 
+    /** The names of the services, in the order of the file. */
+    List<String> services() {
+        return services.keySet().stream().map(Object::toString).toList();
+    }
+
+    /** The arguments of a service's command; empty if it has none. */
+    List<String> command(String service) {
+        return words(find(services, service, "command"));
+    }
+
+    /** An attribute of a service as text; empty if it has none. */
+    String text(String service, String attribute) {
+        Object value = find(services, service, attribute);
+        return value == null ? "" : resolve(value.toString());
+    }
+
+    /** The value of a service's label; null if it has none. Labels are a map, or a list of {@code name=value}. */
+    @Nullable
+    String label(String service, String name) {
+        Object labels = find(services, service, "labels");
+        if (labels instanceof Map<?, ?> map) {
+            return map.containsKey(name) ? resolve(String.valueOf(map.get(name))) : null;
+        }
+        return words(labels).stream()
+                .filter(label -> label.equals(name) || label.startsWith(name + "="))
+                .map(label -> label.replaceFirst("[^=]*=?", ""))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** The name of a running service is that of its container. */
-    private static String nameIn(RunningService service) {
+    static String nameOf(RunningService service) {
         return service.labels().getOrDefault("com.docker.compose.service", service.name());
     }
 
@@ -96,7 +131,12 @@ final class ComposeCommand {
     }
 
     private String resolve(String text) {
-        return VARIABLES.replacePlaceholders(text, this::variable).replace("$$", "$");
+        try {
+            return VARIABLES.replacePlaceholders(text, this::variable).replace("$$", "$");
+        } catch (IllegalArgumentException e) { // a variable refers to itself, which Compose allows
+            log.warn("A variable of the compose file cannot be resolved: {}", e.getMessage());
+            return "";
+        }
     }
 
     private @Nullable String variable(String name) {
