@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * cached, because a server that restarts in a container immediately has a new address. Thread-safe.
  *
  * <p>If that file names no server, the operating system resolves. Netty's default would be to ask a public service, which nobody has configured.
+ * The system is also asked for a name that is not found: it alone knows multicast DNS, and on macOS the names of a VPN. The JDK caches its answers.
  */
 final class NameLookup {
     private final EventLoops loops;
@@ -64,10 +65,17 @@ final class NameLookup {
     private CompletableFuture<List<InetAddress>> begin(String host, EventLoop loop) {
         DnsServerAddressStreamProvider servers = nameServers();
         if (servers == null) {
-            return CompletableFuture.supplyAsync(() -> system.apply(host), NameLookup::runOnOwnThread);
+            return ofSystem(host);
         }
         return CompletableFuture.completedFuture(new DefaultHostsFileEntriesResolver())
-                .thenComposeAsync(hosts -> resolve(host, hosts, servers, loop), loop);
+                .thenComposeAsync(hosts -> resolve(host, hosts, servers, loop), loop)
+                // If both fail, the first failure says more.
+                .exceptionallyCompose(
+                        first -> ofSystem(host).exceptionallyCompose(second -> CompletableFuture.failedFuture(first)));
+    }
+
+    private CompletableFuture<List<InetAddress>> ofSystem(String host) {
+        return CompletableFuture.supplyAsync(() -> system.apply(host), NameLookup::runOnOwnThread);
     }
 
     /** Null if none is configured. */
