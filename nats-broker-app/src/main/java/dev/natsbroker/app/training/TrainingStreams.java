@@ -122,7 +122,7 @@ final class TrainingStreams {
 
         private void create(String name, int replicas, String settings) throws IOException {
             String body = """
-                    {"name":"%s","subjects":["%s.>"],"allow_direct":true,"num_replicas":%d,%s}""";
+                    {"name":"%s","subjects":["%s.>"],"allow_direct":true,"num_replicas":%s,%s}""";
             ask(
                     "$JS.API.STREAM.CREATE." + name,
                     body.formatted(name, name.toLowerCase(Locale.ROOT), replicas, settings));
@@ -131,7 +131,7 @@ final class TrainingStreams {
         /** Creates consumers with one subject each. */
         void createFiltered(String stream, int count) throws IOException {
             String body = """
-                    {"stream_name":"%s","config":{"durable_name":"c%2$d","ack_policy":"explicit","filter_subject":"%3$s.%2$d"}}""";
+                    {"stream_name":"%s","config":{"durable_name":"c%2$s","ack_policy":"explicit","filter_subject":"%3$s.%2$s"}}""";
             publish(
                     count / BLOCK,
                     BLOCK,

@@ -66,7 +66,7 @@ final class AccountReservations {
         long left = (long) Math.max(0, max - (ofAll - own));
         return size.applyAsLong(wanted) <= left
                 ? null
-                : "insufficient %s resources available: its limit is %d bytes, and the other accounts leave %d of %s"
+                : "insufficient %s resources available: its limit is %s bytes, and the other accounts leave %s of %s"
                         .formatted(
                                 memory ? "memory" : "storage",
                                 size.applyAsLong(wanted),
