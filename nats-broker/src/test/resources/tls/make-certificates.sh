@@ -65,3 +65,6 @@ openssl pkey -in client-key.pem -pubout -outform der | sha256sum | cut -d' ' -f1
 # Servers that connect to each other are both: server and client.
 key peer EC ec_paramgen_curve:P-256
 certificate peer '/CN=localhost' peer-ca serverAuth,clientAuth 'DNS:localhost,IP:127.0.0.1'
+
+# For a name without its address. It is its own authority.
+openssl req -x509 -key peer-key.pem -out localhost.pem -days $days -subj '/CN=localhost' -addext 'subjectAltName=DNS:localhost'

@@ -40,7 +40,7 @@ final class JetStreamServer implements AutoCloseable {
     static JetStreamServer startWith(String entries, String... conf) {
         try {
             Path folder = Files.createTempDirectory("jetstream-client");
-            String block = "jetstream { store_dir: \"" + folder + "\"\n" + entries + "\n}\n";
+            String block = "jetstream { store_dir: '" + folder + "'\n" + entries + "\n}\n";
             JetStreamServer server = new JetStreamServer(folder, block + String.join("\n", conf) + "\n");
             server.launch();
             return server;

@@ -139,15 +139,15 @@ class LeafNodesTest {
 
     @Test
     void shouldConnectByTlsAndKeepToWhatIsDenied() {
-        String hubTls = "tls { cert_file: \"%s\", key_file: \"%s\", timeout: 5 }"
+        String hubTls = "tls { cert_file: '%s', key_file: '%s', timeout: 5 }"
                 .formatted(TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"));
         NatsBroker hub = start("H", "leafnodes { listen: \"127.0.0.1:-1\", " + hubTls + " }");
         NatsBroker leaf = start(
                 "L",
                 remote(
                         hub,
-                        "tls { ca_file: \"" + TlsFiles.path("peer-ca.pem")
-                                + "\", timeout: 5 }, deny_exports: \"secret.>\", deny_imports: [\"noise\"]"));
+                        "tls { ca_file: '" + TlsFiles.path("peer-ca.pem")
+                                + "', timeout: 5 }, deny_exports: \"secret.>\", deny_imports: [\"noise\"]"));
         try (RawClient there = connect(leaf);
                 RawClient here = connect(hub)) {
             there.send("SUB > 1\r\n").expectSilenceUntilPong();

@@ -23,8 +23,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,31 +205,29 @@ class LeafRemotesTest {
         awaitLeafNodeAt(second);
     }
 
-    /** The certificate holds {@code localhost} and 127.0.0.1, but not the address at which the second server is found. */
+    /** The certificate holds {@code localhost}, but not the address at which the second server is found. */
     @Test
-    @EnabledOnOs(OS.LINUX) // others have one loopback address
     void shouldLookForTheConfiguredNameInTheCertificateOfADiscoveredServer() {
         String conf = """
                 leafnodes {
-                  listen: "%s:-1"
+                  listen: "127.0.0.1:-1"
                   authorization { timeout: 3600 }
                   tls { cert_file: '%s', key_file: '%s', timeout: 3600 }
                 }
                 cluster { name: C, listen: "127.0.0.1:-1", routes: [%s] }
                 """;
-        Path certificate = TlsFiles.path("peer.pem");
+        Path certificate = TlsFiles.path("localhost.pem");
         Path key = TlsFiles.path("peer-key.pem");
-        NatsBroker first = servers.start("H1", conf.formatted("127.0.0.1", certificate, key, ""));
-        NatsBroker second =
-                servers.start("H2", conf.formatted("127.0.0.2", certificate, key, "'" + first.clusterUri() + "'"));
+        NatsBroker first = servers.start("H1", conf.formatted(certificate, key, ""));
+        NatsBroker second = servers.start("H2", conf.formatted(certificate, key, "'" + first.clusterUri() + "'"));
         servers.start("L", """
                 leafnodes {
                   reconnect: "20ms"
                   authorization { timeout: 3600 }
                   remotes: [{ url: "tls://localhost:%d", tls { ca_file: '%s', timeout: 3600 } }]
                 }
-                """.formatted(leafPortOf(first), TlsFiles.path("peer-ca.pem")));
-        servers.awaitLog("may also connect to 127.0.0.2:" + leafPortOf(second));
+                """.formatted(leafPortOf(first), certificate));
+        servers.awaitLog("may also connect to 127.0.0.1:" + leafPortOf(second));
 
         first.stop();
 

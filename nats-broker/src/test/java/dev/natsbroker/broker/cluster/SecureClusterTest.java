@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SecureClusterTest {
     private static final String TLS =
             """
-            tls { cert_file: "%s", key_file: "%s", ca_file: "%s", timeout: 5 }
+            tls { cert_file: '%s', key_file: '%s', ca_file: '%s', timeout: 5 }
             """.formatted(TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"), TlsFiles.path("peer-ca.pem"));
 
     @Test

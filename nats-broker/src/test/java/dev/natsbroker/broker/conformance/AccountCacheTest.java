@@ -30,7 +30,7 @@ class AccountCacheTest {
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
                 "authorization { timeout: 20 }",
-                "resolver { type: cache, dir: \"" + folder + "\" }",
+                "resolver { type: cache, dir: '" + folder + "' }",
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }");
         operator = new JetStreamWire(server, login(SYSTEM), "\"headers\":true", "\"no_responders\":true");
         questions = operator.listen("$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP");

@@ -35,7 +35,7 @@ class AccountSyncTest {
         return TestServer.start(
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
-                "resolver { type: full, dir: \"" + folder + "\", interval: \"1s\" }",
+                "resolver { type: full, dir: '" + folder + "', interval: \"1s\" }",
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + token(OPERATOR, SYSTEM, 20) + " }",
                 "cluster { name: C1, listen: \"127.0.0.1:-1\" }");
     }

@@ -25,7 +25,7 @@ class ClaimsRequestsTest {
     private Path folder;
 
     private String resolver(String type) {
-        return type.equals("MEMORY") ? "resolver: MEMORY" : "resolver { type: " + type + ", dir: \"" + folder + "\" }";
+        return type.equals("MEMORY") ? "resolver: MEMORY" : "resolver { type: " + type + ", dir: '" + folder + "' }";
     }
 
     private static String rejection(JsonNode answer) {

@@ -28,7 +28,7 @@ class ConsumerLimitsTest {
 
     private void start(String accountLimits) {
         server = TestServer.start(
-                "jetstream { store_dir: \"" + folder + "\", limits { default_max_consumers: 2 } }",
+                "jetstream { store_dir: '" + folder + "', limits { default_max_consumers: 2 } }",
                 "accounts { A { jetstream { " + accountLimits + " }, users: [{user: a, password: a}] } }",
                 "no_auth_user: a");
         js = new JetStreamWire(server);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ImportedDeliveryTest {
     @Test
     void shouldShowTheSubjectThatAMessageWasStoredUnder(@TempDir Path store) {
-        try (TestServer server = TestServer.start("jetstream { store_dir: \"" + store + "\" }", """
+        try (TestServer server = TestServer.start("jetstream { store_dir: '" + store + "' }", """
                 accounts {
                   A { users: [{ user: a, password: p }], jetstream: enabled, exports: [{ stream: out }] }
                   B { users: [{ user: b, password: p }], imports: [{ stream: { account: A, subject: out }, prefix: a }] }
@@ -30,7 +30,7 @@ class ImportedDeliveryTest {
 
     @Test
     void shouldDeliverToAnySubjectOfAWildcardThatStandsForOne(@TempDir Path store) {
-        try (TestServer server = TestServer.start("jetstream { store_dir: \"" + store + "\" }", """
+        try (TestServer server = TestServer.start("jetstream { store_dir: '" + store + "' }", """
                 accounts {
                   A { users: [{ user: a, password: p }], jetstream: enabled, exports: [{ stream: out }, { service: in }] }
                   B {

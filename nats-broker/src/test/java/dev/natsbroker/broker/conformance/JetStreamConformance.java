@@ -30,7 +30,7 @@ abstract class JetStreamConformance {
 
     @BeforeAll
     void startServer(@TempDir Path directory) {
-        server = start("server_name: s\njetstream { store_dir: \"" + directory + "\" }\n" + String.join("\n", conf()));
+        server = start("server_name: s\njetstream { store_dir: '" + directory + "' }\n" + String.join("\n", conf()));
     }
 
     TestServer start(String conf) {

@@ -34,7 +34,7 @@ class JetStreamDifferentialTest {
     }
 
     private static String conf(Path directory) {
-        return "server_name: s\njetstream { store_dir: \"" + directory + "\" }\n";
+        return "server_name: s\njetstream { store_dir: '" + directory + "' }\n";
     }
 
     private static String normalised(String answer) {

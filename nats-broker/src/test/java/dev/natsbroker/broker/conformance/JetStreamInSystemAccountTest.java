@@ -22,7 +22,7 @@ class JetStreamInSystemAccountTest {
     @BeforeEach
     void start(@TempDir Path folder) {
         server = TestServer.start(
-                "jetstream { store_dir: \"" + folder.resolve("store") + "\" }",
+                "jetstream { store_dir: '" + folder.resolve("store") + "' }",
                 "accounts { A { jetstream: enabled, users: [{user: a, password: a}] }, SYS { users: [{user: s, password: s}] } }",
                 "system_account: SYS",
                 "no_auth_user: a");

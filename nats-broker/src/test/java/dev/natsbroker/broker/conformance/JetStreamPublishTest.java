@@ -183,7 +183,7 @@ class JetStreamPublishTest extends JetStreamConformance {
     @Test
     void shouldKnowTheIdsOfPurgedMessagesForTheirWindow(@TempDir Path directory) {
         // given
-        String conf = "jetstream { store_dir: \"" + directory + "\" }";
+        String conf = "jetstream { store_dir: '" + directory + "' }";
         try (TestServer first = TestServer.start(conf);
                 JetStreamWire client = new JetStreamWire(first)) {
             client.stream("P20", "'storage':'file'");

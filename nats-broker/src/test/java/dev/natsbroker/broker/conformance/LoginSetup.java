@@ -135,9 +135,9 @@ enum LoginSetup {
 
     /** @param check {@code verify} or {@code verify_and_map} */
     static String tls(String check) {
-        return "tls { " + check + ": true, timeout: 20, cert_file: \"" + TlsFiles.path("server-rsa.pem")
-                + "\", key_file: \"" + TlsFiles.path("server-rsa-key.pem") + "\", ca_file: \"" + TlsFiles.path("ca.pem")
-                + "\" }";
+        return "tls { " + check + ": true, timeout: 20, cert_file: '" + TlsFiles.path("server-rsa.pem")
+                + "', key_file: '" + TlsFiles.path("server-rsa-key.pem") + "', ca_file: '" + TlsFiles.path("ca.pem")
+                + "' }";
     }
 
     private static String operator(boolean isRevoked, String denied) {

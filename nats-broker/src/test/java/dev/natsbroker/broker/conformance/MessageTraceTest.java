@@ -262,7 +262,7 @@ class MessageTraceTest {
     @Test
     void shouldSayWhatAStreamDoes(@TempDir Path store) {
         try (TestServer storing = TestServer.start(
-                        "jetstream { store_dir: \"" + store + "\" }", "authorization { user: a, password: p }");
+                        "jetstream { store_dir: '" + store + "' }", "authorization { user: a, password: p }");
                 JetStreamWire api = new JetStreamWire(storing, "\"user\":\"a\",\"pass\":\"p\",\"headers\":true");
                 TraceClient sender = new TraceClient(storing, "a");
                 TraceClient watcher = new TraceClient(storing, "a", "reports")) {
@@ -308,7 +308,7 @@ class MessageTraceTest {
                 "Short: x",
                 "subject=j error=maximum messages exceeded");
         try (TestServer storing = TestServer.start(
-                        "jetstream { store_dir: \"" + store + "\" }", "authorization { user: a, password: p }");
+                        "jetstream { store_dir: '" + store + "' }", "authorization { user: a, password: p }");
                 JetStreamWire api = new JetStreamWire(storing, "\"user\":\"a\",\"pass\":\"p\",\"headers\":true");
                 TraceClient sender = new TraceClient(storing, "a");
                 TraceClient watcher = new TraceClient(storing, "a", "reports")) {

@@ -45,7 +45,7 @@ class MixedServersTest {
         TestServer hub = start(
                 true,
                 "hub",
-                "leafnodes { listen: \"127.0.0.1:-1\" }\njetstream { domain: hub, store_dir: \"" + folder + "\" }");
+                "leafnodes { listen: \"127.0.0.1:-1\" }\njetstream { domain: hub, store_dir: '" + folder + "' }");
         TestServer leaf = start(
                 false, "leaf", "leafnodes { remotes: [{ url: \"nats://127.0.0.1:" + hub.leafNodePort() + "\" }] }");
         try (JetStreamWire local = new JetStreamWire(hub);

@@ -41,7 +41,7 @@ final class OperatedServer implements AutoCloseable {
 
     /** A resolver that keeps all accounts in a folder, and may delete them. */
     static String full(Path folder) {
-        return "resolver { type: full, dir: \"" + folder + "\", allow_delete: true }";
+        return "resolver { type: full, dir: '" + folder + "', allow_delete: true }";
     }
 
     /** The claim of an account that has no limits but these. */

@@ -20,8 +20,8 @@ class OperatorCertificateTest {
             "system_account: " + SYSTEM.publicKey(),
             "resolver: MEMORY",
             "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }",
-            "tls { verify_and_map: true, cert_file: \"" + TlsFiles.path("server-rsa.pem") + "\", key_file: \""
-                    + TlsFiles.path("server-rsa-key.pem") + "\", ca_file: \"" + TlsFiles.path("ca.pem") + "\" }");
+            "tls { verify_and_map: true, cert_file: '" + TlsFiles.path("server-rsa.pem") + "', key_file: '"
+                    + TlsFiles.path("server-rsa-key.pem") + "', ca_file: '" + TlsFiles.path("ca.pem") + "' }");
 
     @AfterEach
     void stop() {

@@ -83,7 +83,7 @@ class OperatorFilesTest {
                         operator, OperatedServer.full(folder.resolve("1")) + preload("") + cluster.formatted(""));
                 TestServer empty = start(
                         operator,
-                        "resolver { type: " + type + ", dir: \"" + folder.resolve("2") + "\" }"
+                        "resolver { type: " + type + ", dir: '" + folder.resolve("2") + "' }"
                                 + cluster.formatted("\"nats://127.0.0.1:" + first.clusterPort() + '"'))) {
             Await.until(
                     "a login to the system account", () -> logIn(empty, SYSTEM).equals("PONG"));

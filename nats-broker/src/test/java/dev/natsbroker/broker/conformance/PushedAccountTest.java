@@ -29,8 +29,7 @@ class PushedAccountTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        operated =
-                new OperatedServer(full(folder.resolve("accounts")) + "\njetstream { store_dir: \"" + folder + "\" }");
+        operated = new OperatedServer(full(folder.resolve("accounts")) + "\njetstream { store_dir: '" + folder + "' }");
         operated.push(ACCOUNT, limits(STORAGE));
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A user cannot have the server publish where the user may not. */
 class ReplySubjectsTest {
     private static final String CONF = """
-            jetstream { store_dir: "%s" }
+            jetstream { store_dir: '%s' }
             accounts { A { jetstream: enabled, users: [
               {user: a, password: p}
               {user: reader, password: p, permissions: {publish: ["$JS.API.DIRECT.GET.>", "price", "own.>"], subscribe: ["mine.>", "$JS.>", "$KV.>"]}}

@@ -38,7 +38,7 @@ class RestoreLimitsTest {
     private void start(String serverLimits, String accountLimits) {
         server = TestServer.start(
                 "max_payload: 16KB",
-                "jetstream { store_dir: \"" + folder.resolve("store") + "\"\n" + serverLimits + " }",
+                "jetstream { store_dir: '" + folder.resolve("store") + "'\n" + serverLimits + " }",
                 "accounts { A { jetstream { max_streams: 10, " + accountLimits
                         + " }, users: [{user: a, password: a}] } }",
                 "no_auth_user: a");

@@ -53,7 +53,7 @@ enum RestrictedSetup {
         String tls = this == CERTIFICATE ? LoginSetup.tls("verify_and_map") : "";
         return String.join(
                 "\n",
-                "jetstream { store_dir: \"" + store + "\" }",
+                "jetstream { store_dir: '" + store + "' }",
                 "websocket { listen: \"127.0.0.1:-1\", " + (tls.isEmpty() ? "no_tls: true" : tls) + " }",
                 "leafnodes { listen: \"127.0.0.1:-1\", " + tls + " }",
                 "mqtt { listen: \"127.0.0.1:-1\", " + tls + " }",

@@ -29,7 +29,7 @@ class RoutedPacksTest {
     void start(@TempDir Path store) {
         server = EmbeddedServer.start("""
                 max_payload: 2048
-                jetstream { store_dir: "%s" }
+                jetstream { store_dir: '%s' }
                 cluster { name: C1, listen: "127.0.0.1:-1" }
                 leafnodes { listen: "127.0.0.1:-1" }
                 accounts {

@@ -23,7 +23,7 @@ class StorageLimitsTest {
 
     private String conf(int ofAccount, int ofServer) {
         return """
-                jetstream { store_dir: "%s", max_memory_store: %d }
+                jetstream { store_dir: '%s', max_memory_store: %d }
                 accounts { A { jetstream { max_memory: %d }, users: [{user: a, password: a}] } }
                 no_auth_user: a
                 """.formatted(folder, ofServer, ofAccount);

@@ -26,7 +26,7 @@ class SubjectsFromDataTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        server = TestServer.start("jetstream { store_dir: \"" + folder + "\" }");
+        server = TestServer.start("jetstream { store_dir: '" + folder + "' }");
         client = new JetStreamWire(server);
         assumeTrue(server.hasManualClock());
     }

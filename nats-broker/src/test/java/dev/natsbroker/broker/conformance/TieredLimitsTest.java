@@ -28,7 +28,7 @@ class TieredLimitsTest {
         server = TestServer.start(
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
-                "jetstream { store_dir: \"" + folder + "\" }",
+                "jetstream { store_dir: '" + folder + "' }",
                 "resolver: MEMORY",
                 "resolver_preload {",
                 SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", ""),

@@ -43,7 +43,7 @@ class RandomScenariosTest {
 
     @BeforeAll
     void startServers(@TempDir Path theirs, @TempDir Path ours) {
-        reference = ReferenceServer.start("jetstream { store_dir: \"" + theirs + "\" }\n");
+        reference = ReferenceServer.start("jetstream { store_dir: '" + theirs + "' }\n");
         single = new SingleBroker(ours);
         assumeThat(minorVersionOf(reference)).as("minor version of nats-server").isGreaterThanOrEqualTo(15);
         // After its last stream, nats-server removes an account's directory in the background, which can fail the next
