@@ -10,6 +10,8 @@ plugins {
 
 apply(plugin = "org.springframework.boot.aot")
 
+group = "com.example"
+
 // The two ways to import Spring Boot's versions: the plugin enforces them, and a platform only proposes them.
 if (property("bom") == "plugin") {
     apply(plugin = "io.spring.dependency-management")
@@ -48,9 +50,9 @@ tasks.register("checkVersions") {
     fun raisedBy(libraries: List<String>) = versionsWith(libraries).filter { (name, found) -> plain.getOrDefault(name, found) != found }
     fun minor(version: String) = version.split(".").take(2)
 
-    // The broker may raise the patch versions of Netty and Reactor, for their security fixes.
+    // The broker may raise the patch versions of Netty and Reactor, for their security fixes, and Reactor that of JSpecify.
     val raised = raisedBy(starter) + raisedBy(starter + "dev.natsbroker:nats-broker-test:$version").filterNot { (name, found) ->
-        name.matches(Regex("io\\.(netty|projectreactor).*")) && minor(found) == minor(plain.getValue(name))
+        name.matches(Regex("(io.netty|io.projectreactor|org.jspecify).*")) && minor(found) == minor(plain.getValue(name))
     }
     doLast { check(raised.isEmpty()) { "Our POMs raise these versions: $raised" } }
 }
