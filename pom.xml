@@ -112,6 +112,7 @@
     <spring-core-test.version>7.0.11</spring-core-test.version>
 
     <!-- Maven plugins. -->
+    <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
     <japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
@@ -870,7 +871,7 @@
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
-    <!-- What Maven Central asks for, apart from the signatures; see "Releases" in CONTRIBUTING.md. -->
+    <!-- What .ci/release builds with, before it collects and signs the files; see "Releases" in CONTRIBUTING.md. -->
     <profile>
       <id>release</id>
       <build>
@@ -900,7 +901,7 @@
                       <regexMessage>A release names where its source can be had: -Drelease.scm=https://host/project</regexMessage>
                     </requireProperty>
                     <requireReleaseVersion>
-                      <message>A release has no SNAPSHOT version: mvn versions:set -DnewVersion=... -DprocessAllModules</message>
+                      <message>A release has no SNAPSHOT version: make it with .ci/release, which sets the version</message>
                     </requireReleaseVersion>
                   </rules>
                 </configuration>
@@ -920,6 +921,24 @@
                 <goals>
                   <goal>flatten</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>components</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
               </execution>
             </executions>
           </plugin>
