@@ -96,10 +96,17 @@ has_node() {
     node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 22 || a == 22 && b >= 12 || a == 20 && b >= 19 ? 0 : 1)'
 }
 
+# Prints the home of the java on the PATH if that is the shim of a version manager, or the stub of macOS.
+home_behind_shim() {
+  local java
+  java=$(readlink -f "$(command -v java)") && [[ ! -f ${java%/bin/java}/release ]] || return 0
+  java -XshowSettings:properties -version </dev/null 2>&1 | sed -n 's/^  *java\.home = //p' || true
+}
+
 # Prints the home of the newest JDK (not JRE) whose major version is from $1 to $2, or nothing.
 find_jdk() {
   local home major
-  for home in ${JAVA_HOME:+"$JAVA_HOME"} /usr/lib/jvm/* /opt/java/* /opt/jdk* "$HOME"/.sdkman/candidates/java/* "$cache/jdk/lib/jvm"; do
+  for home in ${JAVA_HOME:+"$JAVA_HOME"} /usr/lib/jvm/* /opt/java/* /opt/jdk* "$HOME"/.sdkman/candidates/java/* "$cache/jdk/lib/jvm" "$(home_behind_shim)"; do
     [[ -x $home/bin/javac && -r $home/release && ! -L $home ]] || continue
     major=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
     if ((${major:-0} >= $1 && ${major:-0} <= $2)); then echo "$major $home"; fi

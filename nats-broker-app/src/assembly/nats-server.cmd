@@ -10,9 +10,10 @@ if not exist "%NATS_SERVER_LIB%\nats-broker-app-thin.jar" goto no_application
 if "%~1"=="--make-cache" goto no_cache
 
 if defined JAVA_HOME goto java_home
-set "NATS_SERVER_JAVA=java.exe"
-where /q java.exe
-if errorlevel 1 goto no_java
+rem The shim of a version manager may be a batch file.
+set "NATS_SERVER_JAVA="
+for %%J in (java.exe java.cmd java.bat) do if not defined NATS_SERVER_JAVA set "NATS_SERVER_JAVA=%%~$PATH:J"
+if not defined NATS_SERVER_JAVA goto no_java
 goto run
 
 :java_home

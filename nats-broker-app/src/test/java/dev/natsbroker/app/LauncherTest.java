@@ -2,6 +2,7 @@ package dev.natsbroker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -37,6 +39,7 @@ class LauncherTest {
      */
     private static final String JAVA = """
             echo "$*" >>calls
+            echo "$LC_ALL" >locale
             for argument in "$@"; do
               [ -f refused ] && [ "$argument" = "$(cat refused)" ] && exit 1
               case $argument in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo cache >"${argument#*=}" ;; esac
@@ -49,6 +52,7 @@ class LauncherTest {
     Path root;
 
     private String operatorOptions = "";
+    private final Map<String, String> variables = new HashMap<>();
 
     private record Run(int status, String output) {}
 
@@ -57,7 +61,8 @@ class LauncherTest {
         Files.writeString(
                 root.resolve("nats-server"),
                 Files.readString(Path.of("../nats-server"))
-                        .replaceAll("/proc/meminfo|/proc/self|/sys/fs|/sys/devices", "machine$0"));
+                        .replaceAll("/proc/meminfo|/proc/self|/sys/fs|/sys/devices", "machine$0")
+                        .replaceAll("(?<= )(/usr/lib/jvm|/usr/bin/java|/opt/|/Library/)", root + "$0"));
         Files.createFile(root.resolve("pom.xml"));
         script("jdk/bin/java", JAVA);
         script("jdk/bin/javac", "");
@@ -90,6 +95,96 @@ class LauncherTest {
         assertThat(output).startsWith("started with signal " + signal + ":");
         assertThat(output.contains(TRIM)).isEqualTo(trims);
         assertThat(calls()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"my shims/bin, false", "my shims/bin, true", "usr/bin, false"})
+    void shouldAskAShimOrTheStubOfMacOsForItsJava(String folder, boolean isJavaHome) throws Exception {
+        onlyJavaIs(folder, "echo 'an update is available'; echo \"    java.home = $PWD/jdk\" >&2; echo bye");
+        if (isJavaHome) {
+            variables.remove("PATH");
+            variables.put("JAVA_HOME", root.resolve("my shims").toString());
+        }
+
+        assertThat(launch().output()).startsWith("started");
+    }
+
+    @Test
+    void shouldRepeatWhatAFailingShimSays() throws Exception {
+        onlyJavaIs("shims", "echo 'No version is set' >&2; exit 126");
+
+        assertThat(launch().output()).contains("no Java 17 or later found", "shims/java says: No version is set");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shims, true", "usr/bin, false"})
+    void shouldTakeAnInstalledJavaWithoutAskingTheStubOfMacOs(String folder, boolean isAsked) throws Exception {
+        onlyJavaIs(folder, ": >asked; echo broken; exit 1");
+        Files.createSymbolicLink(Files.createDirectory(root.resolve("opt")).resolve("jdk"), root.resolve("jdk"));
+
+        assertThat(launch().output()).startsWith("started");
+        assertThat(Files.exists(root.resolve("asked"))).isEqualTo(isAsked);
+    }
+
+    private void onlyJavaIs(String folder, String body) throws IOException {
+        alreadyBuilt();
+        script(folder + "/java", body);
+        variables.put("JAVA_HOME", "");
+        variables.put("PATH", root.resolve(folder) + ":" + root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-8, C.UTF-8, ''",
+        "ISO-8859-1, C.UTF-8, ''",
+        "ANSI_X3.4-1968, C.UTF-8, C.UTF-8",
+        "Cannot set LC_ALL, C.UTF-8, C.UTF-8",
+        "US-ASCII, en_US.UTF-8, en_US.UTF-8",
+        "not found, none, C.UTF-8"
+    })
+    void shouldReplaceOnlyALocaleWithoutACharset(String answer, String installed, String chosen) throws Exception {
+        script("jdk/bin/locale", "[ \"$LC_ALL\" = %s ] && echo UTF-8 || echo %s".formatted(installed, answer));
+        alreadyBuilt();
+
+        assertThat(launch().output()).startsWith("started");
+        assertThat(Files.readAllLines(root.resolve("locale"))).containsExactly(chosen);
+    }
+
+    @Test
+    void shouldWaitForTheBuildOfAnotherLauncher() throws Exception {
+        variables.put("NATS_SERVER_CACHE", "off");
+        script("jdk/bin/sleep", ": >waiting");
+        script("jdk/bin/mvn", "mkdir first && until [ -f waiting ]; do /bin/sleep 0.01; done; : >waiting\n" + MAKE_JAR);
+        try (BufferedReader first = start().inputReader(StandardCharsets.UTF_8)) {
+            assertThat(first.readLine()).contains("building");
+
+            assertThat(launch().output())
+                    .contains("waiting for the build", "started")
+                    .doesNotContain("building");
+            assertThat(first.readLine()).startsWith("started");
+        }
+    }
+
+    @Test
+    void shouldBuildAfterALauncherWasKilledInItsBuild() throws Exception {
+        Path lock =
+                Files.createDirectories(root.resolve("nats-broker-app/target")).resolve("build.lock");
+        Files.createSymbolicLink(lock, Path.of("99999999"));
+
+        assertThat(launch().output()).contains("building", "started").doesNotContain("waiting");
+        assertThat(Files.isSymbolicLink(lock)).isFalse();
+    }
+
+    @Test
+    void shouldLeaveTheFilesOfATrainingThatStillRuns() throws Exception {
+        Path running = Files.createDirectories(
+                root.resolve(CACHES + "/core-1." + ProcessHandle.current().pid()));
+        Path killed = Files.createDirectories(root.resolve(CACHES + "/core-1.99999999"));
+
+        launch();
+
+        assertThat(running).exists();
+        assertThat(killed).doesNotExist();
     }
 
     @Test
@@ -351,6 +446,12 @@ class LauncherTest {
     }
 
     private Run launch(String... flags) throws IOException, InterruptedException {
+        Process process = start(flags);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Run(process.waitFor(), output);
+    }
+
+    private Process start(String... flags) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("sh", root.resolve("nats-server").toString()));
         command.addAll(List.of(flags));
@@ -362,8 +463,7 @@ class LauncherTest {
         environment.put("PATH", root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
         environment.put("XDG_CACHE_HOME", root.resolve("user").toString());
         environment.put("NATS_SERVER_JAVA_OPTS", operatorOptions);
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Run(process.waitFor(), output);
+        environment.putAll(variables);
+        return builder.start();
     }
 }
