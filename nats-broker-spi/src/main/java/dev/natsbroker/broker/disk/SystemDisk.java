@@ -35,8 +35,12 @@ final class SystemDisk implements Disk {
     /** EINVAL and ENOTSUP, which the JDK reports only by their message. In another language the sync counts as failed. */
     private static final Set<String> NO_DIRECTORY_SYNC = Set.of("Invalid argument", "Operation not supported");
 
-    /** Looked up by name: not every JVM has its module. */
-    private static final Optional<OpenOption> DIRECT = optionOf("com.sun.nio.file.ExtendedOpenOption", "DIRECT");
+    /**
+     * Looked up by name: not every JVM has its module. The JDK for Windows opens a second handle for this option and never closes it, so the
+     * file could not be deleted, nor its directory renamed.
+     */
+    private static final Optional<OpenOption> DIRECT =
+            File.separatorChar == '\\' ? Optional.empty() : optionOf("com.sun.nio.file.ExtendedOpenOption", "DIRECT");
 
     /** Provided by Linux; another machine that takes over the store has a different id. */
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
