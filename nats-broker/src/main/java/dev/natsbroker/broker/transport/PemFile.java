@@ -60,10 +60,12 @@ record PemFile(Path path, List<Block> blocks) {
             return new String(SavedText.toUtf8(Files.readAllBytes(path)), StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
             throw new TlsSetupException("open " + path + ": no such file or directory", e);
-        } catch (AccessDeniedException e) {
-            throw new TlsSetupException("open " + path + ": permission denied", e);
         } catch (IOException e) {
-            String reason = Files.isDirectory(path) ? "is a directory" : String.valueOf(e.getMessage());
+            boolean isDirectory = Files.isDirectory(path); // for which Windows denies access
+            if (e instanceof AccessDeniedException && !isDirectory) {
+                throw new TlsSetupException("open " + path + ": permission denied", e);
+            }
+            String reason = isDirectory ? "is a directory" : String.valueOf(e.getMessage());
             throw new TlsSetupException("read " + path + ": " + reason, e);
         }
     }
