@@ -4,7 +4,10 @@ import dev.natsbroker.app.web.SpringPages;
 import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
+import dev.natsbroker.broker.text.NativeText;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.Banner;
@@ -14,6 +17,8 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Runs a Spring context next to the broker, for health, info and metrics on the monitoring port. The broker does not depend on it, and accepts
@@ -80,7 +85,7 @@ final class SpringHost {
         application.setLazyInitialization(true);
         application.setDefaultProperties(DEFAULTS);
         application.addListeners((ApplicationListener<ApplicationEnvironmentPreparedEvent>) event -> {
-            ServiceLinks.hideFrom(event.getEnvironment());
+            replaceVariables(event.getEnvironment());
             prepared.accept(event.getEnvironment());
             application.setWebApplicationType(pages == null ? WebApplicationType.NONE : WebApplicationType.REACTIVE);
         });
@@ -95,6 +100,18 @@ final class SpringHost {
         } catch (RuntimeException e) {
             throw new UnusableOptionsException("the application context cannot start: " + rootCause(e), e);
         }
+    }
+
+    /** Gives Spring the variables as {@code nats.conf} reads them, without the {@link ServiceLinks}. */
+    private static void replaceVariables(ConfigurableEnvironment environment) {
+        Map<String, Object> variables = new LinkedHashMap<>();
+        System.getenv().forEach((name, value) -> {
+            if (!ServiceLinks.isServiceLink(name, value)) {
+                variables.put(name, Objects.requireNonNullElse(NativeText.variable(name), value));
+            }
+        });
+        String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        environment.getPropertySources().replace(source, new SystemEnvironmentPropertySource(source, variables));
     }
 
     private static String rootCause(Throwable failure) {

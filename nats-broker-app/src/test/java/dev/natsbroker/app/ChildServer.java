@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,12 @@ final class ChildServer implements AutoCloseable {
                 start(folder, List.of("sh", "-c", "trap '' " + signal + "; echo ignoring; exec \"$@\"", "sh"), flags);
         server.awaitLine("ignoring"); // until then the signal would end the shell
         return server;
+    }
+
+    /** Starts it through a shell script, which gets the command as its arguments. A file keeps its bytes in any locale of this JVM. */
+    static ChildServer startThrough(String script, Path folder, String... flags) throws IOException {
+        Files.writeString(folder.resolve("start"), script);
+        return start(folder, List.of("sh", "start"), flags);
     }
 
     private static ChildServer start(Path folder, List<String> prefix, String... flags) throws IOException {

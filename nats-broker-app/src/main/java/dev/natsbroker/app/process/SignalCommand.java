@@ -1,6 +1,7 @@
 package dev.natsbroker.app.process;
 
 import dev.natsbroker.broker.runtime.SavedText;
+import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ public final class SignalCommand {
 
     private static long pidOf(String target) throws NoTargetException {
         String text = target;
-        if (Files.isRegularFile(Path.of(target))) {
+        if (Files.isRegularFile(NativeText.path(target))) {
             try {
                 byte[] saved = Files.readAllBytes(Path.of(target));
                 text = new String(SavedText.toUtf8(saved), StandardCharsets.UTF_8).strip();

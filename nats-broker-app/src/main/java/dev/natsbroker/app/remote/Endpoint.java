@@ -2,12 +2,12 @@ package dev.natsbroker.app.remote;
 
 import dev.natsbroker.broker.auth.CredentialsFile;
 import dev.natsbroker.broker.jetstream.model.Names;
+import dev.natsbroker.broker.text.NativeText;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -114,7 +114,7 @@ public final class Endpoint {
     private <T> @Nullable T read(String option, Function<String, T> parser) {
         String file = option(option);
         try {
-            return file == null ? null : parser.apply(CredentialsFile.textOf(Path.of(file)));
+            return file == null ? null : parser.apply(CredentialsFile.textOf(NativeText.path(file)));
         } catch (IOException e) {
             throw new EndpointException(flag + '-' + option + ' ' + file + " cannot be read: " + e);
         } catch (IllegalArgumentException e) {

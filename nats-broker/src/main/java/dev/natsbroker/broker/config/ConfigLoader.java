@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.config.conf.ConfigParser;
 import dev.natsbroker.broker.config.reader.OptionsReader;
+import dev.natsbroker.broker.text.NativeText;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ public final class ConfigLoader {
 
     /** A loader for the files and the environment of this process. */
     public static ConfigLoader ofProcess(MappingCheck mappingCheck) {
-        return new ConfigLoader(ConfigFiles.onDisk(), System::getenv, mappingCheck);
+        return new ConfigLoader(ConfigFiles.onDisk(), NativeText::variable, mappingCheck);
     }
 
     /**

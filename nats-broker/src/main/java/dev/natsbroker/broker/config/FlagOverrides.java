@@ -45,6 +45,7 @@ import dev.natsbroker.broker.config.flags.Flags;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionValues;
 import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.text.NativeText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -259,7 +260,7 @@ final class FlagOverrides {
 
     private static @Nullable Path path(String text) {
         try {
-            return text.isEmpty() ? null : Path.of(text);
+            return text.isEmpty() ? null : NativeText.path(text);
         } catch (InvalidPathException e) {
             throw new ConfigException("path '" + text + "' is invalid: " + e.getReason());
         }

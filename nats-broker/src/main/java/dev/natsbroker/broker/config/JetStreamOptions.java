@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.option.OptionValues;
+import dev.natsbroker.broker.text.NativeText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -203,7 +204,7 @@ public record JetStreamOptions(
         String configured = System.getenv("TMPDIR");
         return configured == null || configured.isEmpty()
                 ? Path.of(System.getProperty("java.io.tmpdir"))
-                : Path.of(configured);
+                : NativeText.path(configured);
     }
 
     /** Returns a builder initialized with these options. */

@@ -44,6 +44,7 @@ final class ConfigurationCheck {
      * @throws IllegalArgumentException if the options contradict each other or name something that cannot be used
      */
     static ServerConfiguration load(BrokerOptions given, Environment environment, @Nullable LoginServices logins) {
+        LocaleCheck.requireWorkingDirectory(given.jetStream(), environment.disk());
         BrokerClock clock = environment.clock();
         ServerLog log = environment.log();
         Executor slowLogins = logins == null ? Runnable::run : logins.worker();

@@ -32,6 +32,7 @@ final class StartBanner {
             log.warn("Feature flags without effect: " + String.join(", ", unsupported));
         }
         options.warnings().forEach(log::warn);
+        LocaleCheck.warnOfGarbledSettings(log);
         UnclusteredJetStream alone = UnclusteredJetStream.of(options);
         if (alone != null) {
             log.error("JetStream is not clustered. " + alone.cause() + ' ' + alone.remedy());

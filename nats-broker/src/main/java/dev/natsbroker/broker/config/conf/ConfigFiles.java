@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config.conf;
 
+import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ public interface ConfigFiles {
 
     private static byte[] readFromDisk(String path) {
         try {
-            Path file = Path.of(path);
+            Path file = NativeText.path(path);
             if (Files.isDirectory(file)) {
                 throw new ConfigException("read " + path + ": is a directory");
             }
@@ -35,6 +36,8 @@ public interface ConfigFiles {
             throw new ConfigException("open " + path + ": no such file or directory");
         } catch (AccessDeniedException e) {
             throw new ConfigException("open " + path + ": permission denied");
+        } catch (NativeText.UnencodablePathException e) {
+            throw new ConfigException("open " + path + ": " + e.getReason());
         } catch (InvalidPathException e) {
             throw new ConfigException("open " + path + ": invalid argument");
         } catch (IOException e) {

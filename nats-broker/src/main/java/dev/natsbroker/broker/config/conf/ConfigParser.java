@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.config.conf;
 
 import dev.natsbroker.broker.runtime.SavedText;
+import dev.natsbroker.broker.text.NativeText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ public final class ConfigParser {
 
     /** A parser for the files and the environment of this process. */
     public static ConfigParser ofProcess() {
-        return new ConfigParser(ConfigFiles.onDisk(), System::getenv);
+        return new ConfigParser(ConfigFiles.onDisk(), NativeText::variable);
     }
 
     /**
@@ -95,8 +96,10 @@ public final class ConfigParser {
         try {
             Path parent = Path.of(file).getParent();
             String folder = parent == null ? "." : parent.toString();
-            String joined = Path.of(folder + "/" + included).normalize().toString();
+            String joined = NativeText.path(folder + "/" + included).normalize().toString();
             return joined.isEmpty() ? "." : joined;
+        } catch (NativeText.UnencodablePathException e) {
+            throw new ConfigException("open " + included + ": " + e.getReason());
         } catch (InvalidPathException e) {
             throw new ConfigException("open " + included + ": invalid argument");
         }
@@ -124,6 +127,9 @@ public final class ConfigParser {
                 String text = environment.apply(name);
                 if (text == null) {
                     return null;
+                }
+                if (NativeText.isGarbled(text)) {
+                    throw new ConfigException("its value is not ASCII, and " + NativeText.NO_LOCALE);
                 }
                 String assignment = ENVIRONMENT_KEY + "=" + text;
                 ConfigValue value =

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config.value;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.text.NativeText;
 import java.math.BigDecimal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ public final class ConfigScalars {
 
     public static Path path(ConfigValue value, String text) {
         try {
-            return Path.of(text);
+            return NativeText.path(text);
         } catch (InvalidPathException e) {
             throw value.error("path " + GoFormat.quote(text) + " is invalid: " + e.getReason());
         }

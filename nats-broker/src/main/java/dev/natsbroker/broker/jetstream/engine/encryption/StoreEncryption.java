@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.journal.legacy.DowngradeGuard;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -60,15 +61,16 @@ public final class StoreEncryption {
     }
 
     private DataKey keyFor(String secret) throws IOException {
-        StoreKeys keys = keyFile.read(secret);
-        if (keys != null) {
-            DataKey key = resume(keys, secret);
-            return cipherAfter(key) == key.cipher() ? key : replace(key, secret);
-        }
         String previousSecret = options.previousKey();
-        keys = keyFile.read(previousSecret);
-        if (keys != null) {
-            return replace(resume(keys, Objects.requireNonNull(previousSecret)), secret);
+        DataKey key = openWith(secret, secret);
+        if (key == null && previousSecret != null) {
+            key = openWith(previousSecret, secret);
+        }
+        if (key == null) {
+            key = openWithGarbled(secret, previousSecret);
+        }
+        if (key != null) {
+            return key;
         }
         requirePlain((previousSecret == null
                         ? "jetstream.key does not open it"
@@ -76,6 +78,31 @@ public final class StoreEncryption {
                 + ": set key to the store's key; to change that, set prev_key to it and key to the new one");
         requirePlainFiles();
         return replace(null, secret);
+    }
+
+    /** Returns null if {@code secret} does not open the store. Otherwise {@code wanted} opens it afterwards. */
+    private @Nullable DataKey openWith(String secret, String wanted) throws IOException {
+        StoreKeys keys = keyFile.read(secret);
+        if (keys == null) {
+            return null;
+        }
+        DataKey key = resume(keys, secret);
+        return secret.equals(wanted) && cipherAfter(key) == key.cipher() ? key : replace(key, wanted);
+    }
+
+    /** Up to 0.5.0, a server without a locale lost the letters beyond ASCII of a key from the environment, and encrypted with the rest. */
+    private @Nullable DataKey openWithGarbled(String secret, @Nullable String previousSecret) throws IOException {
+        DataKey key = previousSecret == null ? null : openWith(NativeText.garbled(previousSecret), secret);
+        String garbled = NativeText.garbled(secret);
+        if (key != null || garbled.equals(secret)) {
+            return key;
+        }
+        key = openWith(garbled, garbled);
+        if (key != null) {
+            log.warn("JetStream: only the ASCII characters of jetstream.key protect the store, because it was encrypted"
+                    + " without a UTF-8 locale: start once with prev_key set to the same value");
+        }
+        return key;
     }
 
     /** A store that was never used is not bound to its key, which may have been mistyped at a start that then failed. */

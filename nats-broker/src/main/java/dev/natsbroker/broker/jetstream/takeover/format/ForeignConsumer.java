@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerStateJson;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ public record ForeignConsumer(
     public static List<ForeignConsumer> allOf(ForeignFolder stream, Consumer<String> damage) throws IOException {
         List<ForeignConsumer> consumers = new ArrayList<>();
         for (Path path : ForeignStore.directoriesIn(stream.disk(), stream.path().resolve("obs"))) {
-            String name = String.valueOf(path.getFileName());
+            String name = NativeText.fileName(path);
             try {
                 consumers.add(read(
                         new ForeignFolder(

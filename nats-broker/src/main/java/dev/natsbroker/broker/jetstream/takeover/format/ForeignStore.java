@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 
 import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,13 +33,16 @@ public record ForeignStore(List<ForeignFolder> streams, Map<String, ForeignFolde
      */
     public static ForeignStore find(Disk disk, Path root, Set<String> configured, EncryptionOptions secrets)
             throws IOException {
-        Set<String> accounts = new TreeSet<>();
-        disk.list(root).forEach(path -> accounts.add(nameOf(path)));
-        configured.stream().filter(name -> NESTED.matcher(name).matches()).forEach(accounts::add);
+        Map<String, Path> accounts = new TreeMap<>();
+        disk.list(root).forEach(path -> accounts.put(nameOf(path), path));
+        configured.stream()
+                .filter(name -> NESTED.matcher(name).matches())
+                .forEach(name -> accounts.put(name, root.resolve(name)));
         List<ForeignFolder> streams = new ArrayList<>();
         Map<String, ForeignFolder> metaGroups = new TreeMap<>();
-        for (String name : accounts) {
-            Path account = root.resolve(name);
+        for (Map.Entry<String, Path> entry : accounts.entrySet()) {
+            String name = entry.getKey();
+            Path account = entry.getValue();
             for (Path path : directoriesIn(disk, account.resolve("streams"))) {
                 var stream = new ForeignFolder(disk, path, name, nameOf(path), secrets);
                 if (disk.exists(path.resolve(ForeignFolder.META))
@@ -64,7 +67,7 @@ public record ForeignStore(List<ForeignFolder> streams, Map<String, ForeignFolde
     }
 
     private static String nameOf(Path path) {
-        return String.valueOf(path.getFileName());
+        return NativeText.fileName(path);
     }
 
     public boolean isEmpty() {

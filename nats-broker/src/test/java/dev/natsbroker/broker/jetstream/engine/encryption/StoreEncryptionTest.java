@@ -97,6 +97,21 @@ class StoreEncryptionTest {
         assertThat(stored()).isEqualTo(before);
     }
 
+    @Test
+    void shouldOpenAStoreWhoseKeyWasReadWithoutALocale() throws IOException {
+        EncryptionOptions garbled = new EncryptionOptions("gr\uFFFD\uFFFDn-secret", null, null);
+        EncryptionOptions right = new EncryptionOptions("grün-secret", null, null);
+        write(open(garbled).disk(), OURS);
+
+        assertContent(open(right).disk(), OURS);
+        assertThat(log).anyMatch(line -> line.contains("prev_key set to the same value"));
+
+        open(new EncryptionOptions(right.key(), right.key(), null));
+        assertContent(open(right).disk(), OURS);
+        assertRefused(garbled, "does not open it");
+        assertRefused(new EncryptionOptions("grön-secret", null, null), "does not open it");
+    }
+
     /** Returns whether the start was interrupted. */
     private boolean interrupt(EncryptionOptions options, int operations, boolean powerCut) throws IOException {
         device.takeImageAfter(operations, powerCut);

@@ -1,0 +1,125 @@
+package dev.natsbroker.broker.text;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Text from the operating system: variables, arguments and file names.
+ *
+ * <p>Without a locale the JVM decodes these as ASCII, whatever its options, and replaces every other byte with U+FFFD. This class reads them
+ * again as UTF-8. It cannot help the JVM to open a file by such a name.
+ */
+public final class NativeText {
+    /** The cause and its remedy, for the end of a message. */
+    public static final String NO_LOCALE = "the JVM has no UTF-8 locale: start it with LC_ALL=C.UTF-8";
+
+    private static final char REPLACEMENT = '\uFFFD';
+    private static final boolean HAS_UTF_8_NAMES = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
+
+    private NativeText() {}
+
+    /** Whether the JVM has lost letters of this text for lack of a locale. Java 17 decodes variables with the default charset. */
+    public static boolean isGarbled(String text) {
+        return text.indexOf(REPLACEMENT) >= 0
+                && !(HAS_UTF_8_NAMES && Charset.defaultCharset().equals(StandardCharsets.UTF_8));
+    }
+
+    /** What a JVM without a locale makes of this text. */
+    public static String garbled(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII);
+    }
+
+    /** The value of an environment variable, or null. It stays {@linkplain #isGarbled garbled} on a system without {@code /proc}. */
+    public static @Nullable String variable(String name) {
+        String value = System.getenv(name);
+        if (value == null ? isAscii(name) : !isGarbled(value)) {
+            return value;
+        }
+        for (String entry : ofProcess("environ")) {
+            if (entry.startsWith(name + '=')) {
+                return entry.substring(name.length() + 1);
+            }
+        }
+        return value;
+    }
+
+    /** The arguments of {@code main}. They stay {@linkplain #isGarbled garbled} without {@code /proc}, or if the JVM has read them from a file. */
+    public static String[] arguments(String[] decoded) {
+        String[] arguments = decoded.clone();
+        for (int i = 0; i < arguments.length; i++) {
+            if (isGarbled(arguments[i])) {
+                List<String> command = ofProcess("cmdline");
+                int at = command.size() - arguments.length + i;
+                if (at >= 0 && garbled(command.get(at)).equals(arguments[i])) {
+                    arguments[i] = command.get(at);
+                }
+            }
+        }
+        return arguments;
+    }
+
+    /** The name of a listed file that another program has written in UTF-8. A URI has the bytes of the name, in any locale. */
+    public static String fileName(Path file) {
+        String name = String.valueOf(file.getFileName());
+        if (HAS_UTF_8_NAMES || isAscii(name)) {
+            return name;
+        }
+        String path = Objects.requireNonNull(file.toUri().getPath());
+        int end = path.endsWith("/") ? path.length() - 1 : path.length();
+        return path.substring(path.lastIndexOf('/', end - 1) + 1, end);
+    }
+
+    /**
+     * The path that a user has written.
+     *
+     * @throws UnencodablePathException if it needs another locale
+     * @throws InvalidPathException if it is no path
+     */
+    public static Path path(String text) {
+        Path path;
+        try {
+            path = Path.of(text);
+        } catch (InvalidPathException e) {
+            throw !HAS_UTF_8_NAMES && e.getReason().contains("unmappable")
+                    ? new UnencodablePathException(text, "its name")
+                    : e;
+        }
+        // The JVM would resolve it against another directory, with question marks in its name.
+        if (!path.isAbsolute() && isGarbled(System.getProperty("user.dir", ""))) {
+            throw new UnencodablePathException(text, "the working directory");
+        }
+        return path;
+    }
+
+    private static boolean isAscii(String text) {
+        return garbled(text).equals(text);
+    }
+
+    /** The strings in a file of Linux, each of which ends with a zero byte. */
+    private static List<String> ofProcess(String file) {
+        try {
+            byte[] bytes = Files.readAllBytes(Path.of("/proc/self", file));
+            String[] strings = new String(bytes, StandardCharsets.UTF_8).split("\0", -1);
+            return Arrays.asList(strings).subList(0, strings.length - 1);
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    /** A path that would be valid in a UTF-8 locale. */
+    public static final class UnencodablePathException extends InvalidPathException {
+        private static final long serialVersionUID = 1;
+
+        private UnencodablePathException(String path, String part) {
+            super(path, part + " is not ASCII, and " + NO_LOCALE);
+        }
+    }
+}
