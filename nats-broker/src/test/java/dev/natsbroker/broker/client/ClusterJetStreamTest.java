@@ -53,7 +53,7 @@ class ClusterJetStreamTest {
 
     @BeforeEach
     void startBoth() {
-        first = start("S1", "", "jetstream { store_dir: \"" + folder + "\" }");
+        first = start("S1", "", "jetstream { store_dir: '" + folder + "' }");
         second = start("S2", "\"" + first.clusterUri() + "\"", "");
         Await.until(
                 "the connection of both",

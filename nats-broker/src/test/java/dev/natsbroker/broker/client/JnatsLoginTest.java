@@ -94,7 +94,7 @@ class JnatsLoginTest {
 
     @Test
     void shouldShowACertificateWhereOneIsAskedFor() throws Exception {
-        String verify = ", verify: true, ca_file: \"" + TlsFiles.path("ca.pem") + "\"";
+        String verify = ", verify: true, ca_file: '" + TlsFiles.path("ca.pem") + "'";
         try (NatsBroker broker = Brokers.start(tls("server-rsa", verify))) {
             checkServed(Brokers.options(broker)
                     .sslContext(TlsFiles.client("client"))
@@ -109,8 +109,8 @@ class JnatsLoginTest {
     }
 
     private static String tls(String name, String more) {
-        return "tls { cert_file: \"" + TlsFiles.path(name + ".pem") + "\", key_file: \""
-                + TlsFiles.path(name + "-key.pem") + "\"" + more + " }";
+        return "tls { cert_file: '" + TlsFiles.path(name + ".pem") + "', key_file: '" + TlsFiles.path(name + "-key.pem")
+                + "'" + more + " }";
     }
 
     private static void checkServed(Options options) throws Exception {

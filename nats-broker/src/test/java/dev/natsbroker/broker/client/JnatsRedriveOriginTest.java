@@ -37,7 +37,7 @@ class JnatsRedriveOriginTest {
 
     private NatsBroker start(String domain) {
         return Brokers.start("""
-            jetstream { store_dir: "%s", domain: %s }
+            jetstream { store_dir: '%s', domain: %s }
             accounts {
               A { jetstream: enabled, users: [{user: a, password: p}], exports: [{service: "dead.>"}] }
               B { jetstream: enabled, users: [{user: b, password: p}], imports: [{service: {account: A, subject: "dead.>"}}] }

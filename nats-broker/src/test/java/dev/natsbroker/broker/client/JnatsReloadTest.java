@@ -37,7 +37,7 @@ class JnatsReloadTest {
 
     @BeforeEach
     void chooseFolder() {
-        head = "jetstream { store_dir: \"" + folder + "\" }\n";
+        head = "jetstream { store_dir: '" + folder + "' }\n";
     }
 
     private String conf(String account) {
@@ -121,7 +121,7 @@ class JnatsReloadTest {
 
     @Test
     void shouldStoreMoreWhenTheServersLimitWasRaised() throws IOException, JetStreamApiException, InterruptedException {
-        head = "jetstream { store_dir: \"" + folder + "\", max_file: 1K }\n";
+        head = "jetstream { store_dir: '" + folder + "', max_file: 1K }\n";
         try (NatsBroker broker = Brokers.start(conf(WITH));
                 Connection client = connect(broker)) {
             client.jetStreamManagement()
@@ -143,7 +143,7 @@ class JnatsReloadTest {
 
     @Test
     void shouldPutReloadedLimitsOfStreamsInForce() throws IOException, JetStreamApiException, InterruptedException {
-        head = "jetstream { store_dir: \"" + folder + "\", limits { duplicate_window: 1h } }\n";
+        head = "jetstream { store_dir: '" + folder + "', limits { duplicate_window: 1h } }\n";
         StreamConfiguration wanted = StreamConfiguration.builder()
                 .name("S")
                 .subjects("s")

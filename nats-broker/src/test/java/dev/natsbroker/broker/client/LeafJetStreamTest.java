@@ -41,7 +41,7 @@ class LeafJetStreamTest {
         String text = """
                 server_name: %s
                 listen: "127.0.0.1:-1"
-                jetstream { domain: %s, store_dir: "%s" }
+                jetstream { domain: %s, store_dir: '%s' }
                 %s
                 """.formatted(name, name, folder.resolve(name), conf);
         BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)

@@ -37,8 +37,8 @@ class WebSocketTest {
     private static final String PLAIN = "websocket { listen: \"127.0.0.1:-1\", no_tls: true }";
 
     private static String tls(String more) {
-        return "websocket { listen: \"127.0.0.1:-1\", tls { cert_file: \"" + TlsFiles.path("server-rsa.pem")
-                + "\", key_file: \"" + TlsFiles.path("server-rsa-key.pem") + "\"" + more + " } }";
+        return "websocket { listen: \"127.0.0.1:-1\", tls { cert_file: '" + TlsFiles.path("server-rsa.pem")
+                + "', key_file: '" + TlsFiles.path("server-rsa-key.pem") + "'" + more + " } }";
     }
 
     private static URI uri(NatsBroker broker) {
@@ -98,7 +98,7 @@ class WebSocketTest {
 
     @Test
     void shouldAskForCertificates() throws Exception {
-        try (NatsBroker broker = Brokers.start(tls(", verify: true, ca_file: \"" + TlsFiles.path("ca.pem") + "\""))) {
+        try (NatsBroker broker = Brokers.start(tls(", verify: true, ca_file: '" + TlsFiles.path("ca.pem") + "'"))) {
             exchangeMessages(broker, TlsFiles.client("client"));
 
             assertThatThrownBy(() -> connect(broker, TlsFiles.client(null))).isInstanceOf(RuntimeException.class);

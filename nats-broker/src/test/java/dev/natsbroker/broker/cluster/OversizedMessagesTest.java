@@ -44,7 +44,7 @@ class OversizedMessagesTest {
     }
 
     private String jetStream(String domain) {
-        return "jetstream { domain: %s, store_dir: \"%s\" }\n".formatted(domain, folder.resolve(domain));
+        return "jetstream { domain: %s, store_dir: '%s' }\n".formatted(domain, folder.resolve(domain));
     }
 
     private String hubConf(int maxPayload) {

@@ -39,7 +39,7 @@ class AccountResolverTest {
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "max_payload: 2MB",
                 "system_account: " + SYSTEM.publicKey(),
-                "resolver { type: full, dir: \"" + folder + "\", " + resolverOptions + " }",
+                "resolver { type: full, dir: '" + folder + "', " + resolverOptions + " }",
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }");
         operator = new JetStreamWire(server, login(SYSTEM), "\"headers\":true", "\"no_responders\":true");
     }

@@ -243,7 +243,7 @@ class AccountUrlTest {
                 "'limits':{'subs':-1,'data':-1,'payload':-1,'imports':-1,'exports':-1,'wildcards':true,'conn':-1,"
                         + "'leaf':-1,'mem_storage':-1,'disk_storage':-1,'streams':-1,'consumer':-1}";
         accounts.put(OTHER.publicKey(), Tokens.account(OPERATOR, OTHER, "", storage));
-        String store = "jetstream { store_dir: \"" + folder + "\" }";
+        String store = "jetstream { store_dir: '" + folder + "' }";
         String[] fields = {login(OTHER), "\"headers\":true", "\"no_responders\":true"};
         try (TestServer server = start(20, store)) {
             JetStreamWire js = new JetStreamWire(server, fields);
@@ -331,9 +331,9 @@ class AccountUrlTest {
     @Test
     void shouldAskWithTheCertificatesOfTheResolver() throws IOException {
         demandCertificates();
-        String own = "cert_file: \"" + TlsFiles.path("client.pem") + "\", key_file: \""
-                + TlsFiles.path("client-key.pem") + '"';
-        String authority = "ca_file: \"" + TlsFiles.path("ca.pem") + '"';
+        String own =
+                "cert_file: '" + TlsFiles.path("client.pem") + "', key_file: '" + TlsFiles.path("client-key.pem") + "'";
+        String authority = "ca_file: '" + TlsFiles.path("ca.pem") + "'";
 
         for (String trust : List.of(authority, "insecure: true")) {
             try (TestServer server = start(20, "resolver_tls { " + own + ", " + trust + " }")) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class IndirectPublishingTest {
     private static final String CONF = """
-            jetstream { store_dir: "%s", domain: hub }
+            jetstream { store_dir: '%s', domain: hub }
             leafnodes { listen: "127.0.0.1:-1" }
             accounts {
               A {

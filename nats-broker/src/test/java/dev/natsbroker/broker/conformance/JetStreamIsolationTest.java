@@ -46,7 +46,7 @@ class JetStreamIsolationTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        server = TestServer.start("jetstream { store_dir: \"" + folder + "\" }", ACCOUNTS);
+        server = TestServer.start("jetstream { store_dir: '" + folder + "' }", ACCOUNTS);
         owner = connect("owner");
         tenant = connect("tenant");
         admin = connect("admin");

@@ -23,7 +23,7 @@ class JetStreamMessageIdsTest {
     Path directory;
 
     private TestServer start() {
-        return TestServer.start("jetstream { store_dir: \"" + directory + "\" }");
+        return TestServer.start("jetstream { store_dir: '" + directory + "' }");
     }
 
     private static String publish(JetStreamWire js, String stream) {

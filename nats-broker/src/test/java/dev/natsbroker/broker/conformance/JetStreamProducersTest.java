@@ -43,7 +43,7 @@ class JetStreamProducersTest {
 
     @BeforeEach
     void start() {
-        server = TestServer.start("jetstream { store_dir: \"" + directory + "\" }", ACCOUNTS);
+        server = TestServer.start("jetstream { store_dir: '" + directory + "' }", ACCOUNTS);
         own = login("own");
         own.stream("S", "'storage':'file'");
         acks = own.listen("_OWN.>");

@@ -33,7 +33,7 @@ class JetStreamWithdrawnTest {
     @BeforeEach
     void start() {
         operated = new OperatedServer(
-                OperatedServer.full(folder.resolve("jwt")) + "\njetstream { store_dir: \"" + folder + "\" }");
+                OperatedServer.full(folder.resolve("jwt")) + "\njetstream { store_dir: '" + folder + "' }");
     }
 
     @AfterEach

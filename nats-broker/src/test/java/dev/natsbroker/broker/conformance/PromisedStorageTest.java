@@ -83,7 +83,7 @@ class PromisedStorageTest {
 
     private void start(String limits) {
         operated = new OperatedServer(OperatedServer.full(folder.resolve("jwt"))
-                + "\njetstream { store_dir: \"%s\", %s }".formatted(folder, limits));
+                + "\njetstream { store_dir: '%s', %s }".formatted(folder, limits));
     }
 
     private void push(NKey account, String claim, long megabytes) {

@@ -52,9 +52,9 @@ class RevokedClientsTest {
         return String.join(
                 "\n",
                 "tls {",
-                "cert_file: \"" + TlsFiles.path("server-ec.pem") + '"',
-                "key_file: \"" + TlsFiles.path("server-ec-key.pem") + '"',
-                "ca_file: \"" + authority.writeTo(folder) + '"',
+                "cert_file: '" + TlsFiles.path("server-ec.pem") + "'",
+                "key_file: '" + TlsFiles.path("server-ec-key.pem") + "'",
+                "ca_file: '" + authority.writeTo(folder) + "'",
                 "verify: true",
                 "timeout: 5",
                 "ocsp_peer: " + ocspPeer,

@@ -41,8 +41,8 @@ class StapledCertificatesTest {
     private TestServer start(String ocsp, boolean demands) {
         TlsOptions files = authority.server(folder, demands).build();
         return TestServer.start(
-                "tls { cert_file: \"" + files.certFile() + "\", key_file: \"" + files.keyFile() + "\", timeout: 5 }",
-                "store_dir: \"" + folder + '"',
+                "tls { cert_file: '" + files.certFile() + "', key_file: '" + files.keyFile() + "', timeout: 5 }",
+                "store_dir: '" + folder + "'",
                 "ocsp: " + ocsp);
     }
 
