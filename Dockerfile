@@ -33,6 +33,8 @@ RUN mv /nats-server/cache /caches && mkdir /nats-server/cache \
 
 FROM ${BASE_IMAGE}
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+# Without it, the JVM reads arguments, the environment and file names as ASCII.
+ENV LANG=C.UTF-8
 COPY --from=debian /base /
 COPY --from=server /nats-server /opt/nats-server
 COPY nats-broker-app/src/docker/entrypoint /opt/nats-server/bin/
