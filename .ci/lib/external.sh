@@ -14,7 +14,8 @@ declare -A modules_of_suite=(
 suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
 # shellcheck disable=SC2034 # for the scripts that include this
-external=(scripts site alerts "${suites[@]}" newest-jdk newest-postgres archives launcher sample-script javascript-client status-page browser console chart image faults)
+external=(scripts site alerts "${suites[@]}" newest-jdk newest-postgres archives launcher sample-script javascript-client status-page browser console chart image faults
+  crlf locale arm windows gradle release)
 
 # Prints JUnit's expression for the slow tests that have none of those tags.
 without_tags() {
@@ -34,7 +35,7 @@ inputs_of() {
   local app=nats-broker-app/src starter=nats-spring/src/main/java/dev/natsbroker/spring bench=nats-broker-bench/src own
   local server=(nats-server nats-broker-app/pom.xml "$app/main" "$app/jvm" .ci/lib/server.sh)
   case $1 in
-    scripts) own=(.ci '*/pom.xml') ;;
+    scripts) own=(.ci .github '*/pom.xml') ;;
     site) own=(site docs '*.md') ;;
     alerts) own=(helm/nats/alerts helm/src/test/prometheus) ;;
     processes) own=("$engine_tests"/{budget,client/BrokerProcess.java} nats-broker/src/test/budgets.txt 'nats-broker-spi/src/main/*/disk/*') ;;
@@ -49,7 +50,7 @@ inputs_of() {
     applications) own=("$starter"/{client,core,listener,outbox,partition,reactive,transaction} "$bench/*/spring/*" 'nats-spring-boot-starter/*/Worker*') ;;
     capture) own=(nats-spring-debezium samples/change-data-capture/src "$starter/change" "$bench/*/Postgres.java") ;;
     node-scripts) own=("$starter"/{asyncapi,avro,support} nats-spring-websocket nats-spring-boot-starter/src/test/{js,'*/NodeScript.java'}) ;;
-    tutorial) own=(docs/tutorial.md samples/tutorial/src nats-server nats-{spring,autoconfigure}/src/main) ;;
+    tutorial) own=(README.md docs/tutorial.md samples/Greetings.java samples/tutorial/src nats-server nats-{spring,autoconfigure}/src/main) ;;
     starter) own=(nats-autoconfigure/{pom.xml,src/main}) ;;
     autoconfigure) own=(nats-spring/{pom.xml,src/main} "$engine/config" nats-broker/src/test/resources/{config,tls}) ;;
     integrations) own=(nats-{spring,autoconfigure,broker-test}/src/main nats-spring-boot-starter/pom.xml) ;;
@@ -67,6 +68,12 @@ inputs_of() {
     chart) own=(helm/nats) ;;
     image) own=("${server[@]}" Dockerfile .dockerignore "$app"/{assembly,docker} helm) ;;
     faults) own=("${server[@]}" nats-broker-bench/faults.sh "$bench/main/*/faults/*") ;;
+    crlf) own=(.gitattributes nats-server .ci/lib/copy.sh) ;;
+    locale) own=("$engine"/{config,text}) ;;
+    arm) own=("${server[@]}" .ci/lib/emulated.sh nats-broker/pom.xml "$engine/transport") ;;
+    windows) own=("$app"/{main,assembly/nats-server.cmd} .ci/lib/emulated.sh '*/broker/disk/*' "$engine"/{transport,jetstream/journal} nats-broker-test) ;;
+    gradle) own=(.ci/gradle docs/getting-started.md 'nats-*/pom.xml' nats-{autoconfigure,broker-test}/src/main 'nats-spring/src/main/*/aot*') ;;
+    release) own=(.ci/{release,lib/release} SECURITY.md 'nats-*/pom.xml' Dockerfile "$app"/{assembly,docker} helm/nats/Chart.yaml nats-console/package-lock.json) ;;
     *) fail "the check '$1' has no inputs: name them in .ci/lib/external.sh" ;;
   esac
   printf '%s\n' "${own[@]}" .mvn pom.xml # that has the versions of all libraries
