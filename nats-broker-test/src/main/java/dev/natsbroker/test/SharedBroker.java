@@ -59,7 +59,9 @@ final class SharedBroker {
     }
 
     private static TestBroker start() {
-        return TestBroker.start(EmbeddedSettings.DEFAULT.options(), false, 1);
+        TestBroker broker = TestBroker.start(EmbeddedSettings.DEFAULT.options(), false, 1);
+        broker.cluster().server(1).log().passwordsAreGenerated();
+        return broker;
     }
 
     private static void close(Shared shared, String account) {

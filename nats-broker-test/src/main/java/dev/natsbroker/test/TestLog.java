@@ -9,7 +9,10 @@ import java.net.URI;
  * focused. Warnings and errors are unchanged.
  */
 final class TestLog implements ServerLog {
+    private static final String PASSWORD_WARNING = "Plaintext passwords detected";
+
     private final ServerLog log;
+    private volatile boolean hasGeneratedPasswords;
     private volatile boolean isKilled;
 
     TestLog() {
@@ -26,12 +29,18 @@ final class TestLog implements ServerLog {
 
     @Override
     public void write(Level level, String text) {
-        log.write(lowered(level), text);
+        boolean isIrrelevant = hasGeneratedPasswords && text.startsWith(PASSWORD_WARNING);
+        log.write(isIrrelevant ? Level.DEBUG : lowered(level), text);
     }
 
     @Override
     public boolean isEnabled(Level level) {
         return log.isEnabled(lowered(level));
+    }
+
+    /** The test has not set this broker's passwords, so it could do nothing about a warning of them. */
+    void passwordsAreGenerated() {
+        hasGeneratedPasswords = true;
     }
 
     /** Errors that a killed server logs while its threads terminate are irrelevant to the test. */

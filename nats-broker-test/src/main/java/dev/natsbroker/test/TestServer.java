@@ -4,6 +4,7 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.NatsBrokerBuilder;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.UnsyncedDisk;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.ManualClock;
 import io.netty.channel.Channel;
@@ -36,10 +37,7 @@ final class TestServer implements AutoCloseable {
         this.clock = clock;
         Path store = options.jetStream().storeDirectory();
         this.memory = EmbeddedSettings.MEMORY.equals(store) ? new MemoryDisk() : null;
-        // The Raft library creates directories on the real disk, regardless of where the data is stored.
-        boolean needsFolder =
-                EmbeddedSettings.FOLDER.equals(store) || (memory != null && options.hasJetStreamCluster());
-        this.folder = needsFolder ? temporaryFolder() : null;
+        this.folder = EmbeddedSettings.FOLDER.equals(store) ? temporaryFolder() : null;
         BrokerOptions inForce = folder == null
                 ? options
                 : options.toBuilder().jetStream(js -> js.storeDirectory(folder)).build();
@@ -72,7 +70,8 @@ final class TestServer implements AutoCloseable {
         if (clock != null) {
             builder.clock(clock);
         }
-        Disk store = memory == null ? Disk.system() : memory;
+        Disk files = folder == null ? Disk.system() : UnsyncedDisk.INSTANCE;
+        Disk store = memory == null ? files : memory;
         // A configured directory may be shared, and is locked only on the real disk.
         boolean isOwnStore = memory != null || folder != null;
         DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new DetachableDisk(store) : null;
@@ -94,6 +93,11 @@ final class TestServer implements AutoCloseable {
     /** The broker that was started last. */
     NatsBroker broker() {
         return broker;
+    }
+
+    /** The log of that broker. */
+    TestLog log() {
+        return log;
     }
 
     /** The port for the other servers of the cluster. */

@@ -46,4 +46,18 @@ class TestLogTest {
 
         assertThat(lines).containsExactly("WRN careful");
     }
+
+    @Test
+    void shouldWarnOnlyOfPasswordsThatTheTestHasSet() {
+        List<String> warnings = EmbeddedSettings.read(
+                        "authorization { user: a, password: b }", EmbeddedSettings.DEFAULT.options())
+                .warnings();
+
+        warnings.forEach(log::warn);
+        log.passwordsAreGenerated();
+        warnings.forEach(log::warn);
+        log.warn("careful");
+
+        assertThat(lines).containsExactly("WRN Plaintext passwords detected, use nkeys or bcrypt", "WRN careful");
+    }
 }

@@ -4,6 +4,7 @@ import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.disk.Disk;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Consumer;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
@@ -79,9 +80,12 @@ public final class NatsBrokerAutoConfiguration {
             ApplicationEventPublisher events,
             NatsBrokerProperties properties,
             BrokerBinding binding,
-            ObjectProvider<SslBundles> sslBundles) {
+            ObjectProvider<SslBundles> sslBundles,
+            ObjectProvider<TemporaryStore> temporaryStore) {
         TrustMapping.requireInForce(binding.valuesWith(properties), options);
-        NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, events);
+        TemporaryStore store = temporaryStore.getIfAvailable();
+        Disk disk = store == null ? Disk.system() : store.diskFor(options);
+        NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, disk, events);
         BundleReload.watch(binding.valuesWith(properties), options, sslBundles::getObject, lifecycle);
         return lifecycle;
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.disk.Disk;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     private static final Logger log = LoggerFactory.getLogger(NatsBrokerLifecycle.class);
 
     private volatile BrokerOptions options;
+    private final Disk disk;
     private final ApplicationEventPublisher events;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable NatsBroker broker;
@@ -34,7 +36,12 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
 
     /** Creates a lifecycle for a broker with these options, which publishes started and stopped events. */
     public NatsBrokerLifecycle(BrokerOptions options, ApplicationEventPublisher events) {
+        this(options, Disk.system(), events);
+    }
+
+    NatsBrokerLifecycle(BrokerOptions options, Disk disk, ApplicationEventPublisher events) {
         this.options = options;
+        this.disk = disk;
         this.events = events;
     }
 
@@ -70,7 +77,7 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     private NatsBroker acceptingClients() {
         NatsBroker running = broker;
         if (running == null || !running.isRunning()) {
-            running = NatsBroker.start(options);
+            running = NatsBroker.builder().options(options).disk(disk).start();
             broker = running;
         }
         return running;

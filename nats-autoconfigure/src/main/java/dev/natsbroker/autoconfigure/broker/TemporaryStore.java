@@ -1,5 +1,8 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.UnsyncedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +26,13 @@ final class TemporaryStore implements DisposableBean {
             }
         }
         return folder;
+    }
+
+    /** The disk for a broker with these options. A configuration file or a customizer may have named another directory, which must be durable. */
+    Disk diskFor(BrokerOptions options) {
+        return folder != null && folder.equals(options.jetStream().storeDirectory())
+                ? UnsyncedDisk.INSTANCE
+                : Disk.system();
     }
 
     @Override

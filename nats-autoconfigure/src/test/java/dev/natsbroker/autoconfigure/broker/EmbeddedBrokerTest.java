@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +102,38 @@ class EmbeddedBrokerTest {
             assertThat(options.jetStream().storeDirectory()).isEqualTo(store);
         });
         assertThat(store).isNotEmptyDirectory();
+    }
+
+    @Test
+    void shouldSyncOnlyAStoreThatItKeeps(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("nats.conf"), "jetstream { store_dir: '" + folder + "' }");
+        NatsBrokerOptionsCustomizer customizer = options -> options.jetStream(js -> js.storeDirectory(folder));
+
+        assertThat(syncsOf(contextRunner, folder)).isZero();
+        assertThat(syncsOf(contextRunner.withPropertyValues("nats.broker.jetstream.store-dir=" + folder), folder))
+                .isPositive();
+        assertThat(syncsOf(contextRunner.withPropertyValues("nats.broker.config-file=" + file), folder))
+                .isPositive();
+        assertThat(syncsOf(contextRunner.withBean(NatsBrokerOptionsCustomizer.class, () -> customizer), folder))
+                .isPositive();
+    }
+
+    private static long syncsOf(ApplicationContextRunner application, Path folder) throws Exception {
+        Path events = folder.resolve("syncs.jfr");
+        AtomicReference<Path> store = new AtomicReference<>();
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            application.run(context -> {
+                store.set(context.getBean(BrokerOptions.class).jetStream().storeDirectory());
+                context.getBean(JetStreamTemplate.class).publish("orders", "x");
+            });
+            recording.dump(events);
+        }
+        return RecordingFile.readAllEvents(events).stream()
+                .filter(event ->
+                        Path.of(String.valueOf(event.getString("path"))).startsWith(store.get()))
+                .count();
     }
 
     @Test
