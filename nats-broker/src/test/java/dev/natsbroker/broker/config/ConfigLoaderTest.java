@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class ConfigLoaderTest {
     private final ConfigLoader loader = new ConfigLoader(this::read, environment::get, MappingCheck.NONE);
 
     private byte[] read(String path) {
-        String text = files.get(path);
+        String text = files.get(path.replace(File.separatorChar, '/'));
         if (text == null) {
             throw new ConfigException("open " + path + ": no such file or directory");
         }
@@ -383,7 +384,7 @@ class ConfigLoaderTest {
         files.put("d/b.conf", "port: 5\nnope: 1");
 
         assertThatThrownBy(() -> loader.load("d/a.conf", BrokerOptions.defaults()))
-                .hasMessage("d/b.conf:2:1: unknown field \"nope\"");
+                .hasMessage(Path.of("d/b.conf") + ":2:1: unknown field \"nope\"");
     }
 
     @Test

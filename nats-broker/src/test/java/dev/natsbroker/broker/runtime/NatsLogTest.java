@@ -83,6 +83,7 @@ class NatsLogTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "lets nobody move or delete the open file")
     void shouldGoOnInANewFileAfterItWasMovedAway() throws IOException {
         Path file = folder.resolve("server.log");
         try (NatsLog log = new NatsLog(settings(false, file, 0, 0), clock, standardError)) {
@@ -290,6 +291,7 @@ class NatsLogTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "lets nobody move or delete the open file")
     void shouldReportAFailingFileOnceAndGoOnWhenItWorksAgain() throws IOException {
         // given a file whose folder goes away with the file
         Path inner = Files.createDirectory(folder.resolve("inner"));

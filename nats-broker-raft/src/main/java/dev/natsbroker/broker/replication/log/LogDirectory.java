@@ -39,7 +39,8 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes,
 
     /** Creates an empty log. */
     public void create(String incarnation) throws IOException {
-        createDurably(path.toAbsolutePath());
+        // On Windows, a path of a simulated disk must not gain a drive.
+        createDurably(path.getRoot() == null ? path.toAbsolutePath() : path);
         try (SyncedMark synced = new SyncedMark(disk, path)) {
             synced.write(LogPosition.START.index());
             synced.force();

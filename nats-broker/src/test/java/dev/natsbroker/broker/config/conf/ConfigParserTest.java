@@ -3,7 +3,9 @@ package dev.natsbroker.broker.config.conf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +21,7 @@ class ConfigParserTest {
     private final ConfigParser parser = new ConfigParser(this::read, environment::get);
 
     private byte[] read(String path) {
-        String text = files.get(path);
+        String text = files.get(path.replace(File.separatorChar, '/'));
         if (text == null) {
             throw new ConfigException("open " + path + ": no such file or directory");
         }
@@ -216,7 +218,7 @@ class ConfigParserTest {
 
         assertThat(values).containsOnlyKeys("V", "deep", "x", "a", "m");
         assertThat(values.get("a").data()).isEqualTo(5L);
-        assertThat(values.get("deep").position()).hasToString("/etc/sub/three.conf:1:0");
+        assertThat(values.get("deep").position()).hasToString(Path.of("/etc/sub/three.conf") + ":1:0");
         assertThat(values.get("m").map().get("inner").data()).isEqualTo(true);
     }
 

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -83,15 +84,15 @@ final class DamagedStores {
 
     /** A segment that is rewritten counts from the next checkpoint on. */
     private static boolean holdsMessages(Path path) {
-        return path.toString().matches(".*(/\\d+\\.seg|\\.journal)");
+        return path.getFileName().toString().matches("\\d+\\.seg|.*\\.journal");
     }
 
     /** Restarts the server with a message that is damaged, so that the store remembers a loss. */
     private void loseOne(SimulatedDisk disk) throws IOException {
         sample.server().stop();
         SimulatedDisk stopped = disk.image(false);
-        for (Path path : stopped.files(file ->
-                file.toString().contains("+l+o+g/msgs") && file.toString().endsWith(".seg"))) {
+        for (Path path : stopped.files(file -> file.toString().contains("+l+o+g" + File.separator + "msgs")
+                && file.toString().endsWith(".seg"))) {
             int at = new String(StoreWound.read(contentOf(stopped), path), StandardCharsets.ISO_8859_1)
                     .indexOf("log message 7;");
             if (at >= 0) {

@@ -294,7 +294,9 @@ final class ClusterSimulation {
                 .flatMap(server -> server
                         .disk
                         .files(file -> Damage.isOfReplica(file)
-                                && file.toString().matches(".*/(data|data/waiting|former)/\\d+(\\.tmp)?/.*"))
+                                && file.toString()
+                                        .replace('\\', '/')
+                                        .matches(".*/(data|data/waiting|former)/\\d+(\\.tmp)?/.*"))
                         .stream()
                         .map(file -> server.name + ':' + file))
                 .toList();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
@@ -31,7 +32,8 @@ public final class StoreProblems {
         String reason = String.valueOf(cause.getReason());
         if (cause instanceof FileAlreadyExistsException
                 || cause instanceof NotDirectoryException
-                || reason.contains("Not a directory")) {
+                || reason.contains("Not a directory")
+                || isAtOrBelowFile(root)) {
             return new IOException(
                     "Can't start JetStream: storage directory is not a directory: " + file
                             + " cannot be created, because a file is in place of a directory: move that file away,"
@@ -54,6 +56,12 @@ public final class StoreProblems {
                     cause);
         }
         return problem(root, cause.toString(), "fix that, or choose another store_dir", cause);
+    }
+
+    /** Windows reports that as a missing file. */
+    private static boolean isAtOrBelowFile(Path root) {
+        Path parent = root.getParent();
+        return Files.isRegularFile(root) || (parent != null && isAtOrBelowFile(parent));
     }
 
     private static IOException problem(Path root, String what, String advice, IOException cause) {
