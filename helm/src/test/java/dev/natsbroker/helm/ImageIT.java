@@ -60,6 +60,23 @@ class ImageIT {
     }
 
     @Test
+    void shouldRunTheRestoreOfTheChart() {
+        // given
+        Container container = Container.start("restored", List.of("--network=none"), List.of("-js"));
+        Await.until(container::log, () -> container.log().contains("Server is ready"));
+        Release release = Chart.render(CLUSTER, "restoreFrom: monday");
+
+        // when
+        container.execute(Release.list(Release.at(release.pod(), "initContainers", 0, "command")).stream()
+                .map(Object::toString)
+                .toList());
+
+        // then
+        assertThat(container.shell("ls /data")).contains("restore-pending", "restored-from");
+        container.kill();
+    }
+
+    @Test
     void shouldKeepAReplicatedStreamInThePodsOfTheChart(@TempDir Path folder) throws Exception {
         // given
         Release release = Chart.render(CLUSTER);

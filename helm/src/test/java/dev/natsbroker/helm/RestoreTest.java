@@ -130,13 +130,25 @@ class RestoreTest {
     private void prepare(Path store, String backup, String version) throws IOException {
         Path server = Files.writeString(programs.resolve("nats-server"), "#!/bin/sh\necho " + version);
         assertThat(server.toFile().setExecutable(true)).isTrue();
+        for (String program : programsInImageOf(version)) {
+            Files.deleteIfExists(programs.resolve(program));
+            Files.createSymbolicLink(programs.resolve(program), Path.of("/bin", program));
+        }
         Release release = Chart.render(
                 CLUSTER,
                 "{restoreFrom: %s, config: {jetstream: {fileStore: {dir: '%s'}}}}".formatted(backup, store),
                 "podTemplate: {merge: {spec: {initContainers: [{name: own}]}}}");
         List<Object> command = Release.list(Release.at(release.pod(), "initContainers", 1, "command"));
-        Stream<String> path = Stream.of("env", "PATH=" + programs + ":" + System.getenv("PATH"));
+        Stream<String> path = Stream.of("env", "PATH=" + programs);
         Command.run(Stream.concat(path, command.stream()).map(Object::toString).toArray(String[]::new));
+    }
+
+    private static List<String> programsInImageOf(String version) throws IOException {
+        if (!version.equals(BrokerVersion.product())) {
+            return List.of("sh", "cat", "rm");
+        }
+        String recipe = Files.readString(Path.of("../nats-broker-app/src/docker/make-base"));
+        return List.of(recipe.replaceFirst("(?s).*\nprograms='([^']*)'.*", "$1").split(" "));
     }
 
     private static void runCluster(Path folder) {
