@@ -17,7 +17,7 @@ final class NatsDockerComposeConnectionDetailsFactory
         extends DockerComposeConnectionDetailsFactory<NatsConnectionDetails> {
 
     NatsDockerComposeConnectionDetailsFactory() {
-        super(source -> NatsServices.includes(source.getRunningService()));
+        super(source -> NatsServices.includes(source.getRunningService(), source.getEnvironment()));
     }
 
     @Override

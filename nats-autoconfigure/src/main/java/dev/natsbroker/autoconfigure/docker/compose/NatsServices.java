@@ -2,8 +2,11 @@ package dev.natsbroker.autoconfigure.docker.compose;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.docker.compose.core.ImageReference;
 import org.springframework.boot.docker.compose.core.RunningService;
+import org.springframework.core.env.Environment;
 
 /**
  * Tells the services of a compose file to which the application connects: those with the label or the image {@code nats}, and otherwise one with our
@@ -18,15 +21,36 @@ final class NatsServices {
     /** With any registry, namespace, tag and digest. */
     private static final Pattern OWN_IMAGE = Pattern.compile("(.*/)?nats-broker([:@][^/]*)?");
 
+    private static final Pattern SECURED_URL = Pattern.compile("@|(tls|wss)://");
+    private static final List<String> LOGIN_PROPERTIES =
+            List.of("username", "token", "nkey-seed", "jwt", "credentials", "credentials-file", "ssl.bundle");
+
     private NatsServices() {}
 
-    static boolean includes(RunningService service) {
+    static boolean includes(RunningService service, Environment application) {
         String label = service.labels().get(CONNECTION_LABEL);
         if (label != null) {
             return isNatsLabel(label);
         }
         String image = service.image().getName();
-        return isOfficial(image) || (isOwn(image) && publishesClientPort(service) && !yieldsToAnother(service));
+        return isOfficial(image)
+                || (isOwn(image)
+                        && publishesClientPort(service)
+                        && !yieldsToAnother(service)
+                        && !hasOwnLogin(application));
+    }
+
+    /** Up to 0.5.0 an application connected to our image by its properties, and the container may not show their login or certificates. */
+    private static boolean hasOwnLogin(Environment application) {
+        Binder properties = Binder.get(application);
+        List<String> servers =
+                properties.bind("nats.servers", Bindable.listOf(String.class)).orElseGet(List::of);
+        return servers.stream().anyMatch(SECURED_URL.asPredicate())
+                || LOGIN_PROPERTIES.stream()
+                        .anyMatch(name -> !properties
+                                .bind("nats." + name, String.class)
+                                .orElseGet(String::new)
+                                .isEmpty());
     }
 
     private static boolean isNatsLabel(String label) {

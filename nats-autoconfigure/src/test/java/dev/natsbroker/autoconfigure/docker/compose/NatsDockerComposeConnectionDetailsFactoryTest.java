@@ -23,6 +23,7 @@ import org.springframework.boot.docker.compose.core.RunningService;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.mock.env.MockEnvironment;
 
 class NatsDockerComposeConnectionDetailsFactoryTest {
     private static final String DIGEST = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -30,11 +31,16 @@ class NatsDockerComposeConnectionDetailsFactoryTest {
             Path.of("../nats-broker/src/test/resources/tls").toAbsolutePath();
 
     private static @Nullable NatsConnectionDetails detailsOf(Service service) throws Exception {
+        return detailsOf(service, new StandardEnvironment());
+    }
+
+    private static @Nullable NatsConnectionDetails detailsOf(Service service, Environment application)
+            throws Exception {
         Constructor<DockerComposeConnectionSource> constructor =
                 DockerComposeConnectionSource.class.getDeclaredConstructor(RunningService.class, Environment.class);
         constructor.setAccessible(true);
         return (NatsConnectionDetails) new ConnectionDetailsFactories(null)
-                .getConnectionDetails(constructor.newInstance(service, new StandardEnvironment()), false)
+                .getConnectionDetails(constructor.newInstance(service, application), false)
                 .get(NatsConnectionDetails.class);
     }
 
@@ -95,6 +101,27 @@ class NatsDockerComposeConnectionDetailsFactoryTest {
                 detailsOf(new Service("nats-broker", Map.of(), Map.of(), DockerComposeFile.of(file.toFile())));
 
         assertThat(details != null).isEqualTo(isChosen);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "username, alice, false",
+        "credentialsFile, a.creds, false",
+        "ssl.bundle, nats, false",
+        "servers[0], nats://a:b@localhost, false",
+        "servers, tls://localhost, false",
+        "servers, nats://example.org, true",
+        "token, '', true"
+    })
+    void shouldLeaveAnApplicationItsOwnLoginToOurImage(String property, String value, boolean connects)
+            throws Exception {
+        Environment application = new MockEnvironment().withProperty("nats." + property, value);
+        Map<String, String> label = Map.of("org.springframework.boot.service-connection", "nats");
+
+        assertThat(detailsOf(new Service("nats-broker", Map.of(), Map.of()), application) != null)
+                .isEqualTo(connects);
+        assertThat(detailsOf(new Service("nats-broker", Map.of(), label), application))
+                .isNotNull();
     }
 
     @Test
