@@ -6,13 +6,16 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Rejects values that YAML has changed by parsing them as a number, a boolean or a block scalar. */
+/** Rejects values that YAML has changed by parsing them as a number, a boolean or a block scalar, and warns of garbled ones. */
 final class ScalarChecks {
+    private static final Logger log = LoggerFactory.getLogger(ScalarChecks.class);
     private static final Set<String> CREDENTIALS = Set.of("user", "username", "password", "token");
 
     /** String properties that accept a duration or a keyword such as {@code true}. */
@@ -39,6 +42,16 @@ final class ScalarChecks {
         } else if ((type == String.class || type == Path.class) && !isConvertedLater(setting)) {
             requireAsWritten(setting, setting, new HashSet<>());
             rejectAccidentalBlock(setting, isList);
+            warnIfGarbled(setting);
+        }
+    }
+
+    /** Only a warning, because a server without a locale may have lost the same letters. */
+    private static void warnIfGarbled(Setting setting) {
+        if (setting.text().contains("\uFFFD")) {
+            log.warn(
+                    "{} has lost its letters beyond ASCII: start the JVM with a UTF-8 locale, such as LC_ALL=C.UTF-8",
+                    Names.show(setting.name()));
         }
     }
 

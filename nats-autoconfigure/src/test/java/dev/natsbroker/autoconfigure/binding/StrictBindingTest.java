@@ -18,6 +18,7 @@ import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,8 @@ import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -105,6 +108,20 @@ class StrictBindingTest {
     private static void assertRejection(Throwable failure, String... parts) {
         assertThat(failure).isNotNull();
         assertThat(NestedExceptionUtils.getMostSpecificCause(failure)).hasMessageContainingAll(parts);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void shouldWarnOfAValueThatTheJvmHasGarbled(CapturedOutput log) {
+        PropertySource<?> file = yaml("nats.broker.authorization.token: ${SECRET}");
+
+        bind(file, variables("SECRET=grün-42"));
+        assertThat(log).doesNotContain("LC_ALL");
+
+        bind(file, variables("SECRET=gr\uFFFD\uFFFDn-42"));
+        assertThat(log)
+                .contains("nats.broker.authorization.token has lost", "LC_ALL")
+                .doesNotContain("n-42");
     }
 
     @ParameterizedTest
