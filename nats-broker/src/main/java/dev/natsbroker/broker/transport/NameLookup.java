@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * cached, because a server that restarts in a container immediately has a new address. Thread-safe.
  *
  * <p>If that file names no server, the operating system resolves. Netty's default would be to ask a public service, which nobody has configured.
- * The system is also asked for a name that is not found: it alone knows multicast DNS, and on macOS the names of a VPN. The JDK caches its answers.
+ * The system is also asked when that look-up fails: it alone knows multicast DNS, and on macOS the names of a VPN. The JDK caches its answers.
  */
 final class NameLookup {
     private final EventLoops loops;
