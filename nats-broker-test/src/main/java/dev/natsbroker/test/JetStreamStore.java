@@ -10,6 +10,6 @@ public enum JetStreamStore {
     NONE,
     /** In the memory of this JVM, even for streams with file storage, so there is no disk I/O. */
     MEMORY,
-    /** In a dedicated temporary directory, which is removed with the broker, and therefore never synced. */
+    /** In a dedicated temporary directory, which is removed with the broker, so its messages are not synced. */
     FOLDER
 }

@@ -37,7 +37,10 @@ final class TestServer implements AutoCloseable {
         this.clock = clock;
         Path store = options.jetStream().storeDirectory();
         this.memory = EmbeddedSettings.MEMORY.equals(store) ? new MemoryDisk() : null;
-        this.folder = EmbeddedSettings.FOLDER.equals(store) ? temporaryFolder() : null;
+        // The Raft library creates directories on the real disk, regardless of where the data is stored.
+        boolean needsFolder =
+                EmbeddedSettings.FOLDER.equals(store) || (memory != null && options.hasJetStreamCluster());
+        this.folder = needsFolder ? temporaryFolder() : null;
         BrokerOptions inForce = folder == null
                 ? options
                 : options.toBuilder().jetStream(js -> js.storeDirectory(folder)).build();

@@ -1,13 +1,15 @@
 package dev.natsbroker.broker.replication.ratis;
 
+import dev.natsbroker.broker.disk.Disk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.storage.FilelessRaftStorage;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
@@ -70,8 +72,19 @@ final class RatisSettings {
         RaftServerConfigKeys.Read.ReadAfterWriteConsistent.setWriteIndexCacheExpiryTime(properties, TimeDuration.ZERO);
     }
 
-    static RaftStorage emptyStorage(Path directory) {
-        return new FilelessRaftStorage(scratch(directory).toFile());
+    /** Ratis always persists the configuration. That file has no checksum and the log holds the members, so it is never read. */
+    static RaftStorage emptyStorage(Path directory) throws IOException {
+        RaftStorage storage = StorageImplUtils.newRaftStorage(
+                scratch(directory).toFile(),
+                SizeInBytes.ZERO,
+                RaftStorage.StartupOption.RECOVER,
+                RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
+        Path current = storage.getStorageDir().getCurrentDir().toPath();
+        Disk.system().createDirectories(current);
+        for (Path file : Disk.system().list(current)) {
+            Disk.system().delete(file);
+        }
+        return storage;
     }
 
     private static Path scratch(Path directory) {

@@ -89,6 +89,7 @@ final class RestartableServer implements AutoCloseable {
                 "S", Path.of("/store"), new ManualClock(Instant.parse("2030-01-01T00:00:00Z")), seed);
     }
 
+    /** The Raft library makes directories below {@code folder} on the real disk. */
     static RestartableServer inRealTime(String name, Path folder) {
         return new RestartableServer(name, folder.resolve(name), BrokerClock.system(), 1);
     }

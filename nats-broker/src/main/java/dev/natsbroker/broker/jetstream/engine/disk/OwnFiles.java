@@ -135,7 +135,7 @@ public record OwnFiles(Disk disk, Path root) {
         return files;
     }
 
-    /** Up to 0.5.0, Ratis itself wrote the members of a group to {@code log/ratis/current}; nothing reads them. */
+    /** Ratis itself writes the members of a group to {@code log/ratis/current}; nothing reads them. */
     private boolean isOfRatis(Path file) {
         return file.startsWith(root.resolve("cluster"))
                 && Objects.requireNonNull(file.getParent()).endsWith("ratis/current");
