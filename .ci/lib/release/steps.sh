@@ -77,6 +77,7 @@ make_archives() {
   cp "$built/nats-server-$version"{,-linux-x64}.tar.gz "$out"
 }
 
+# Not compressed: buildah 1.28 could not load that.
 # The archive for arm64 is not published, because Debian's runtime needs a C library as new as the image's.
 make_image() {
   local platform=x64 options=() image=nats-broker-$version-image-$1.tar
@@ -88,9 +89,8 @@ make_image() {
   fi
   mkdir -p "$work/build-$1/nats-server"
   tar -xzf "$built/nats-server-$version-linux-$platform.tar.gz" -C "$work/build-$1/nats-server" --strip-components=1
-  "$tools/isolated" "$tools/build-image" "$1" "$work/debian-$1" "$work/$image:docker.io/library/nats-broker:$version" "${options[@]}" \
+  "$tools/isolated" "$tools/build-image" "$1" "$work/debian-$1" "$out/$image:docker.io/library/nats-broker:$version" "${options[@]}" \
     --build-context "build=$work/build-$1" --label=org.opencontainers.image.{"version=$version","revision=$commit","source=$RELEASE_URL"}
-  gzip <"$work/$image" >"$out/$image.gz"
 }
 
 # What somebody needs to know who builds the jars again.
