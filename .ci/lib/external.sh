@@ -73,7 +73,7 @@ inputs_of() {
     arm) own=("${server[@]}" .ci/lib/emulated.sh nats-broker/pom.xml "$engine/transport") ;;
     windows) own=("$app"/{main,assembly/nats-server.cmd} .ci/lib/emulated.sh '*/broker/disk/*' "$engine"/{transport,jetstream/journal} nats-broker-test) ;;
     gradle) own=(.ci/gradle docs/getting-started.md 'nats-*/pom.xml' nats-{autoconfigure,broker-test}/src/main 'nats-spring/src/main/*/aot*') ;;
-    release) own=(.ci/{release,lib/release} SECURITY.md 'nats-*/pom.xml' Dockerfile "$app"/{assembly,docker} helm/nats/Chart.yaml nats-console/package-lock.json) ;;
+    release) own=(.ci/{release,lib/release} SECURITY.md 'nats-*/pom.xml' Dockerfile "$app"/{assembly,docker} helm/nats/{Chart,values}.yaml nats-console/{package-lock.json,vite.config.ts}) ;;
     *) fail "the check '$1' has no inputs: name them in .ci/lib/external.sh" ;;
   esac
   printf '%s\n' "${own[@]}" .mvn pom.xml # that has the versions of all libraries
