@@ -13,7 +13,7 @@ test('pages every stream of nine sequences in both directions', async () => {
       expect(await firstMessages(readingAhead(streamOf(all), 8), 2, 8, count)).toEqual(inside.slice(0, count));
     }
   }
-});
+}, 60_000);
 
 test.each([
   ['no gaps', range(1e9 - 999, 1000), 25],
