@@ -70,7 +70,7 @@ class WritebackTest {
         assertThat(waiting).isEmpty();
 
         rig.log.smallCommits = false;
-        append(store, MEBIBYTE, false);
+        append(store, 2 * MEBIBYTE, false);
 
         assertThat(waiting).hasSize(1);
     }

@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * their rate.
  */
 final class Writeback {
-    private static final int STEP_BYTES = 512 << 10;
+    /** Each step costs a sync. With a larger one, the commit that waits behind it raises the 99th percentile. */
+    private static final int STEP_BYTES = 1 << 20;
 
     private final StoreContext context;
     private final AtomicBoolean isRunning = new AtomicBoolean();
