@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.ReservedPort;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener.Events;
 import io.nats.client.Message;
@@ -32,15 +33,15 @@ class JnatsReconnectTest {
 
     @Test
     void shouldComeBackWithItsSubscriptionsAfterARestart() throws Exception {
-        NatsBroker first = Brokers.start();
-        int port = first.port();
-        try (Connection connection = Brokers.connect(reconnecting(first))) {
+        try (ReservedPort port = new ReservedPort();
+                NatsBroker first = Brokers.startOn(port.number());
+                Connection connection = Brokers.connect(reconnecting(first))) {
             Subscription subscription = connection.subscribe("foo");
             connection.flush(Await.LIMIT);
             first.stop();
             awaitEvent(Events.DISCONNECTED);
 
-            try (NatsBroker second = Brokers.startOn(port)) {
+            try (NatsBroker second = Brokers.startOn(port.number())) {
                 awaitEvent(Events.RESUBSCRIBED);
                 connection.flush(Await.LIMIT);
                 connection.publish("foo", "again".getBytes(UTF_8));

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.ReservedPort;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.net.URI;
 import java.util.ArrayList;
@@ -79,10 +80,12 @@ class LeafNodesTest {
 
     @Test
     void shouldGoOnAloneAndJoinAgain() {
-        NatsBroker hub = start("H", "leafnodes { listen: \"127.0.0.1:-1\" }");
-        int port = Objects.requireNonNull(hub.leafNodeUri()).getPort();
+        ReservedPort port = new ReservedPort();
+        String ofHub = "leafnodes { listen: \"127.0.0.1:" + port.number() + "\" }";
+        NatsBroker hub = start("H", ofHub);
         NatsBroker leaf = start("L", remote(hub, "").replace("leafnodes {", "leafnodes { reconnect: \"20ms\","));
-        try (RawClient first = connect(leaf);
+        try (port;
+                RawClient first = connect(leaf);
                 RawClient second = connect(leaf)) {
             first.send("SUB foo 1\r\n").expectSilenceUntilPong();
             awaitInterest(hub, "foo");
@@ -91,7 +94,7 @@ class LeafNodesTest {
             second.send("PUB foo 5\r\nalone\r\n");
             first.expect("MSG foo 1 5\r\nalone\r\n");
 
-            NatsBroker again = start("H2", "leafnodes { listen: \"127.0.0.1:" + port + "\" }");
+            NatsBroker again = start("H2", ofHub);
             awaitInterest(again, "foo");
             try (RawClient client = connect(again)) {
                 client.send("PUB foo 5\r\nagain\r\n");

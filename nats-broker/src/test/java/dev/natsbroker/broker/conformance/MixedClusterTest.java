@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.ReservedPort;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
@@ -41,6 +42,7 @@ class MixedClusterTest {
     private final List<String> kinds;
     private final List<TestServer> servers = new ArrayList<>();
     private final List<Connection> clients = new ArrayList<>();
+    private final ReservedPort seedPort = new ReservedPort();
 
     MixedClusterTest(String kinds) {
         this.kinds = List.of(kinds.split(" ", -1));
@@ -49,11 +51,12 @@ class MixedClusterTest {
     @BeforeEach
     void form() {
         for (int number = 0; number < kinds.size(); number++) {
-            servers.add(start(number, -1));
+            servers.add(start(number));
         }
     }
 
-    private TestServer start(int number, int clusterPort) {
+    private TestServer start(int number) {
+        int clusterPort = number == 0 ? seedPort.number() : -1;
         String seed = number == 0 ? "" : "\"nats://127.0.0.1:" + servers.get(0).clusterPort() + '"';
         String text = String.format(Locale.ROOT, CONF, number, clusterPort, seed);
         return kinds.get(number).equals("ours") ? EmbeddedServer.startInRealTime(text) : ReferenceServer.start(text);
@@ -65,6 +68,7 @@ class MixedClusterTest {
             client.close();
         }
         servers.forEach(TestServer::close);
+        seedPort.close();
     }
 
     private Connection connect(int number, String user) throws IOException, InterruptedException {
@@ -126,10 +130,9 @@ class MixedClusterTest {
         serveAt(1, "a");
         serveAt(2, "a");
         awaitAnswerOf(1, connect(2, "a"));
-        int port = servers.get(0).clusterPort();
 
         servers.get(0).close();
-        servers.set(0, start(0, port));
+        servers.set(0, start(0));
 
         awaitAnswerOf(1, connect(0, "a"));
         awaitAnswerOf(2, connect(0, "b"));

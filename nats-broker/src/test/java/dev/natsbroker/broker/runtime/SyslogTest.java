@@ -198,14 +198,13 @@ class SyslogTest {
     }
 
     @Test
-    void shouldSayThatNobodyListensAtTheTcpPort() throws IOException {
-        int port;
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = server.getLocalPort();
-        }
+    void shouldSayThatNobodyListensAtTheTcpPort() {
+        try (ReservedPort reserved = new ReservedPort()) {
+            int port = reserved.number();
 
-        assertThatThrownBy(() -> log("tcp://127.0.0.1:" + port, false))
-                .hasMessageStartingWith("error connecting to syslog: \"dial tcp 127.0.0.1:" + port + ": connect: ");
+            assertThatThrownBy(() -> log("tcp://127.0.0.1:" + port, false))
+                    .hasMessageStartingWith("error connecting to syslog: \"dial tcp 127.0.0.1:" + port + ": connect: ");
+        }
     }
 
     private NatsLog log(@Nullable String remote, boolean verbose) throws IOException {

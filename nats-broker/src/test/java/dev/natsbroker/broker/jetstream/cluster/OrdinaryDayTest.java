@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.ReservedPort;
 import dev.natsbroker.broker.transport.TlsFiles;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,16 +43,25 @@ class OrdinaryDayTest {
     private int orders;
     private int releases;
 
+    private final Map<String, ReservedPort> routePorts = new HashMap<>();
+
+    @AfterEach
+    void releasePorts() {
+        routePorts.values().forEach(ReservedPort::close);
+    }
+
     @BeforeEach
     void startCluster(@TempDir Path folder) {
         cluster = new ReplicatedCluster(folder);
-        SERVERS.forEach(name -> start(name, -1));
+        SERVERS.forEach(this::start);
         cluster.awaitHealthy();
         cluster.await("the end of the start", () -> findings().isEmpty());
     }
 
     /** S3 has TLS on the ports for devices and leaf nodes, and the others have none. */
-    private void start(String name, int routePort) {
+    private void start(String name) {
+        int routePort =
+                routePorts.computeIfAbsent(name, first -> new ReservedPort()).number();
         String tls = "tls { cert_file: '%s', key_file: '%s' }"
                 .formatted(TlsFiles.path("server-ec.pem"), TlsFiles.path("server-ec-key.pem"));
         boolean isSecure = name.equals("S3");
@@ -154,7 +167,6 @@ class OrdinaryDayTest {
 
     /** The others know the server by its address, so it returns to that. S2 leaves in lame duck mode, as a pod does. */
     private void restart(String server) throws Exception {
-        int routePort = cluster.server(server).clusterUri().getPort();
         if (server.equals("S2")) {
             cluster.server(server).enterLameDuckMode();
             assertThat(cluster.server(server).awaitStopped(Await.LIMIT)).isTrue();
@@ -163,7 +175,7 @@ class OrdinaryDayTest {
         findings();
         deployOn(cluster.otherThan(server));
         findings();
-        start(server, routePort);
+        start(server);
         cluster.await("the return of " + server, () -> findings().isEmpty());
         cluster.awaitHealthy();
     }

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.WireClient;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.ReservedPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,26 +43,19 @@ class ServerRemediesTest {
     void shouldFindMissingLinksUntilTheOtherSidesRun() {
         String ports = """
                 cluster { name: east, listen: '127.0.0.1:%d', routes: [%s] }
-                gateway { name: east, listen: '127.0.0.1:-1', gateways: [{name: west, url: '%s'}] }
+                gateway { name: east, listen: '127.0.0.1:-1', gateways: [{name: west, url: 'nats://127.0.0.1:%d'}] }
                 """;
         String ofWest = "gateway { name: west, listen: '127.0.0.1:%d' }";
         String ofHub = "leafnodes { listen: '127.0.0.1:%d' }";
-        URI route;
-        URI gateway;
-        URI remote;
-        try (CheckedServer west = start("west", ofWest.formatted(-1));
-                CheckedServer hub = start("hub", ofHub.formatted(-1));
-                CheckedServer peer =
-                        start("peer", ports.formatted(-1, "", west.broker().gatewayUri()))) {
-            route = Objects.requireNonNull(peer.broker().clusterUri());
-            gateway = Objects.requireNonNull(west.broker().gatewayUri());
-            remote = Objects.requireNonNull(hub.broker().leafNodeUri());
-        }
-
-        try (CheckedServer server = start("S", ports.formatted(-1, "'" + route + "'", gateway));
-                CheckedServer leaf = start("L", "leafnodes { remotes: [{url: '" + remote + "'}] }")) {
+        String ofLeaf = "leafnodes { remotes: [{url: 'nats://127.0.0.1:%d'}] }";
+        try (ReservedPort route = new ReservedPort();
+                ReservedPort gateway = new ReservedPort();
+                ReservedPort remote = new ReservedPort();
+                CheckedServer server =
+                        start("S", ports.formatted(-1, "'nats://127.0.0.1:" + route.number() + "'", gateway.number()));
+                CheckedServer leaf = start("L", ofLeaf.formatted(remote.number()))) {
             assertThat(server.expect(
-                            "problem: Server 127.0.0.1:" + route.getPort() + " is unreachable",
+                            "problem: Server 127.0.0.1:" + route.number() + " is unreachable",
                             "problem: Server S has no gateway to the cluster west"))
                     .extracting(Finding::remedy)
                     .allMatch(remedy ->
@@ -70,9 +63,9 @@ class ServerRemediesTest {
             leaf.expectOne(
                     "warning: Server L has 1 leaf node remote without a connection", "Check that the other side runs");
 
-            try (CheckedServer west = start("west", ofWest.formatted(gateway.getPort()));
-                    CheckedServer hub = start("hub", ofHub.formatted(remote.getPort()));
-                    CheckedServer peer = start("peer", ports.formatted(route.getPort(), "", gateway))) {
+            try (CheckedServer west = start("west", ofWest.formatted(gateway.number()));
+                    CheckedServer hub = start("hub", ofHub.formatted(remote.number()));
+                    CheckedServer peer = start("peer", ports.formatted(route.number(), "", gateway.number()))) {
                 List.of(server, leaf, peer, west, hub).forEach(ServerRemediesTest::passUntilHealthy);
             }
         }
