@@ -9,9 +9,10 @@ import java.nio.file.Path;
 final class SystemDiskFile implements DiskFile {
     /**
      * The JDK copies a heap buffer through native memory of the same size, which the thread then keeps for as long as it lives. Each of the
-     * threads that work on files would end up with as much as the largest file.
+     * threads that work on files would end up with as much as the largest file. A part of this size is still in the processor's cache when
+     * the kernel copies it, which saves more than the further system calls cost.
      */
-    private static final int HEAP_BYTES_AT_ONCE = 256 << 10;
+    private static final int HEAP_BYTES_AT_ONCE = 64 << 10;
 
     private final Path path;
     private final FileChannel channel;
