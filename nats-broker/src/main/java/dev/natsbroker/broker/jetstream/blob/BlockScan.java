@@ -27,10 +27,13 @@ final class BlockScan {
 
     /** Whether a whole block has an entry of at least this length. */
     static boolean hasEntryOf(int length, ByteBuffer block, int prefixBytes) {
-        for (int at = block.position() + prefixBytes; at < block.limit(); at += HEADER_BYTES + block.getInt(at)) {
-            if (block.getInt(at) >= length) {
+        int at = block.position() + prefixBytes;
+        while (at < block.limit()) {
+            int entryLength = block.getInt(at);
+            if (entryLength >= length) {
                 return true;
             }
+            at += HEADER_BYTES + entryLength;
         }
         return false;
     }
