@@ -66,6 +66,9 @@ public final class FileStreamStore implements StreamStore {
     private final IdleShrinking shrinking;
     private boolean used;
 
+    /** Shows that a follower is busy, whose messages come by replay. */
+    private long sequenceAtTick;
+
     private FileStreamStore(
             FileStoreContext shared,
             StreamFiles files,
@@ -436,8 +439,9 @@ public final class FileStreamStore implements StreamStore {
         if (displaced != null) {
             context.health().fail(DiskFile.displaced(displaced));
         }
-        boolean isIdle = !used;
+        boolean isIdle = !used && lastSequence() == sequenceAtTick;
         used = false;
+        sequenceAtTick = lastSequence();
         if (isIdle) {
             messages.release();
         }

@@ -12,10 +12,11 @@ final class RecordingLog implements CommandLog {
 
     final List<Entry> entries = new ArrayList<>();
 
-    private long position = 1000;
+    long position = 1000;
     boolean failing;
     boolean full;
     boolean smallCommits;
+    boolean replicated;
 
     @Override
     public long append(long asset, byte type, byte[] bytes, int offset, int length) {
@@ -30,6 +31,11 @@ final class RecordingLog implements CommandLog {
     @Override
     public long position() {
         return position;
+    }
+
+    @Override
+    public boolean hasReplicas() {
+        return replicated;
     }
 
     @Override

@@ -56,6 +56,56 @@ class WritebackTest {
     }
 
     @Test
+    void shouldSyncAfterEachMebibyte() {
+        FileStreamStore store = create(waiting::add);
+
+        append(store, MEBIBYTE - MEBIBYTE / 4, false);
+        assertThat(waiting).isEmpty();
+
+        append(store, MEBIBYTE / 4, false);
+        assertThat(waiting).hasSize(1);
+    }
+
+    @Test
+    void shouldSyncAReplicaOnlyWhileItsLoadLasts() {
+        rig.log.replicated = true;
+        FileStreamStore store = create(waiting::add);
+
+        append(store, 2 * MEBIBYTE, false);
+        assertThat(waiting).as("in a burst").isEmpty();
+
+        rig.log.position += 64 * MEBIBYTE; // by any stream of the log
+        append(store, 2 * MEBIBYTE, false);
+        assertThat(waiting).as("under lasting load").hasSize(1);
+
+        store.tick();
+        store.tick();
+        waiting.remove(0).run();
+        append(store, 2 * MEBIBYTE, false);
+        assertThat(waiting).as("in the next burst").isEmpty();
+    }
+
+    @Test
+    void shouldNotTakeAFollowerThatAppliesEntriesForIdle() {
+        FileStoreRig leader = new FileStoreRig(2);
+        leader.options = FileStoreOptions.DEFAULT;
+        FileStreamStore original = leader.create();
+        rig.log.replicated = true;
+        FileStreamStore follower = create(waiting::add);
+
+        for (int tick = 0; tick < 2; tick++) {
+            append(original, 2 * MEBIBYTE, false);
+            leader.log.entries.forEach(entry ->
+                    follower.asset().replay(entry.type(), entry.bytes(), 0, entry.bytes().length, entry.position()));
+            leader.log.entries.clear();
+            follower.tick();
+            rig.log.position += 64 * MEBIBYTE;
+        }
+
+        assertThat(waiting).hasSize(1);
+    }
+
+    @Test
     void shouldRunOneSyncAtATime() {
         append(create(waiting::add), 3 * MEBIBYTE, false);
 

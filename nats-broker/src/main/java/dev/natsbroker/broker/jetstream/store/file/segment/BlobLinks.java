@@ -289,8 +289,9 @@ public final class BlobLinks {
         return linked.ceilingKey(new BlobName(name.first() + 1, 0));
     }
 
-    /** Releases memory. */
+    /** Releases the memory of an idle stream. */
     void release() {
+        writeback.idle();
         pieces = null;
     }
 }
