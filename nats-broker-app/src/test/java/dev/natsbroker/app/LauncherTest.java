@@ -267,7 +267,11 @@ class LauncherTest {
     @Test
     void shouldOptimizeSoonerWithJetStream() throws Exception {
         Path file = Files.writeString(root.resolve("streams.conf"), "jetstream { store_dir: data }");
-        String sooner = "-XX:Tier2InvokeNotifyFreqLog=16";
+        String sooner = "/lib/jetstream-options";
+
+        assertThat(launch("-js").output()).as("an older build").doesNotContain(sooner);
+        Files.createFile(root.resolve(LIB).resolve("jetstream-options"));
+        launch("--make-cache");
 
         assertThat(launch().output()).contains("AOTCache=").doesNotContain(sooner);
         assertThat(launch("-js").output()).contains(sooner);
