@@ -32,12 +32,18 @@ final class RouteDialers {
     private final Map<RouteRequest, List<InetAddress>> behindNames = new HashMap<>();
 
     private volatile int configuredServers;
-    private volatile Map<String, String> configuredAddresses = Map.of();
+    private volatile Map<String, String> configuredAddresses;
     private boolean isStopped;
 
-    RouteDialers(Routes routes, Network network) {
+    /** The {@code configured} servers count before they are dialed, or a starting server would take itself for the whole cluster. */
+    RouteDialers(Routes routes, Network network, Collection<RouteRequest> configured) {
         this.routes = routes;
         this.network = network;
+        this.configuredAddresses = configured.stream()
+                .map(RouteRequest::address)
+                .distinct()
+                .collect(Collectors.toMap(address -> address, address -> address));
+        this.configuredServers = configuredAddresses.size();
     }
 
     /** Connects to the {@code configured} servers that are new. */

@@ -109,7 +109,7 @@ public final class Routes implements AutoCloseable {
         this.peers = new ClusterPeers(events);
         this.lostPeers = new LostPeers(owner.timers());
         this.pins = new AccountPins(accounts, peers, host.log());
-        this.dialers = new RouteDialers(this, host.network());
+        this.dialers = new RouteDialers(this, host.network(), settings.requests());
     }
 
     /** The listen address. */
