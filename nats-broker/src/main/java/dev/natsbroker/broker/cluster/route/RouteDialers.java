@@ -112,6 +112,9 @@ final class RouteDialers {
 
     /** Records that {@code request} reached the server with this ID. */
     void found(@Nullable RouteRequest request, String serverId) {
+        if (request == null) {
+            return; // an inbound route, which may come before the configured servers have dialers to count
+        }
         matching(dialer -> dialer.request() == request).forEach(dialer -> dialer.found(serverId));
         countConfigured();
     }
