@@ -60,6 +60,8 @@
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Nor does the quick tier start Kotlin's compiler for one test class. -->
     <test.kotlin.phase>none</test.kotlin.phase>
+    <!-- Its daemon would outlive the build by two hours. -->
+    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <!-- Two modules are built at a time (.mvn/maven.config), and a class with real elections must not run beside two other JVMs of tests. -->
     <forkCount>1</forkCount>
     <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
