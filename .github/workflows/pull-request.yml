@@ -17,7 +17,7 @@ jobs:
       matrix:
         os: [ubuntu-24.04, windows-latest, macos-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
         with:
@@ -33,7 +33,7 @@ jobs:
         with:
           node-version: 22
       - if: runner.os == 'Linux'
-        run: .ci/run
+        run: .ci/run && .ci/run external
       - if: runner.os != 'Linux'
         run: .ci/check-quick
         shell: bash
