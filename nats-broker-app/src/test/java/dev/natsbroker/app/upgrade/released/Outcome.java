@@ -7,6 +7,7 @@ package dev.natsbroker.app.upgrade.released;
  * @param detail the failure, or what no longer links; otherwise empty
  */
 record Outcome(String test, Kind kind, String detail) {
+    private static final int CAUSES_MAX = 50;
 
     enum Kind {
         PASSED,
@@ -19,6 +20,15 @@ record Outcome(String test, Kind kind, String detail) {
     static Outcome of(String test, Throwable failure) {
         return Linkage.brokenLinkOf(failure)
                 .map(link -> new Outcome(test, Kind.UNLINKED, link))
-                .orElseGet(() -> new Outcome(test, Kind.FAILED, failure.toString()));
+                .orElseGet(() -> new Outcome(test, Kind.FAILED, describe(failure)));
+    }
+
+    /** Spring wraps what has failed a start. */
+    private static String describe(Throwable failure) {
+        Throwable root = failure;
+        for (int depth = 0; root.getCause() != null && depth < CAUSES_MAX; depth++) {
+            root = root.getCause();
+        }
+        return (failure instanceof AssertionError ? failure : root).toString();
     }
 }

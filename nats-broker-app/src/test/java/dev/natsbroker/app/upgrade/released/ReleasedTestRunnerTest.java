@@ -3,6 +3,7 @@ package dev.natsbroker.app.upgrade.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.natsbroker.app.upgrade.released.ReleasedTestRunner.Tier;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -37,6 +38,7 @@ class ReleasedTestRunnerTest {
             }
             class FixtureTest { @BeforeAll static void reset() { Counter.reset(); } @Test void one() {} @Test void two() {} }
             class SignatureTest { @Test void one() {} void use(Removed removed) {} }
+            class TiersTest { @Test void quick() {} @Tag("full") @RepeatedTest(2) void slow() {} }
             class LibraryTest { @Test void shouldCall() { throw new NoSuchMethodError("io.nats.client.Options.gone()"); } }
             class BrokenSetUpTest { @BeforeAll static void fail() { throw new AssertionError("no start"); } @Test void one() {} }
             """;
@@ -117,12 +119,26 @@ class ReleasedTestRunnerTest {
         CompiledTests tests = new CompiledTests(classes);
 
         assertThat(tests.names())
-                .hasSize(7)
+                .hasSize(8)
                 .filteredOn(tests::connectsToAServer)
                 .containsExactly(PACKAGE + "SoundTest");
     }
 
+    @Test
+    void shouldCountEachTestInOneTier() throws IOException {
+        String[] tests = {"TiersTest", "SignatureTest"};
+
+        assertThat(run(Tier.QUICK, List.of(), tests).lines())
+                .startsWith("1 ran, 0 objected, 0 excused, 1 no longer link, 0 skipped");
+        assertThat(run(Tier.FULL, List.of(), tests).lines())
+                .containsExactly("2 ran, 0 objected, 0 excused, 0 no longer link, 0 skipped");
+    }
+
     private static Verdict run(List<String> excuses, String... tests) throws IOException {
+        return run(Tier.QUICK, excuses, tests);
+    }
+
+    private static Verdict run(Tier tier, List<String> excuses, String... tests) throws IOException {
         Thread thread = Thread.currentThread();
         ClassLoader usual = thread.getContextClassLoader();
         try (URLClassLoader loader =
@@ -130,7 +146,7 @@ class ReleasedTestRunnerTest {
             thread.setContextClassLoader(loader);
             List<String> names = new ArrayList<>(List.of(tests));
             names.replaceAll(name -> PACKAGE + name);
-            return new Verdict(ReleasedTestRunner.run(names), Excuses.parse("0.6.0", excuses));
+            return new Verdict(ReleasedTestRunner.run(names, tier), Excuses.parse("0.6.0", excuses));
         } finally {
             thread.setContextClassLoader(usual);
         }
