@@ -4,6 +4,8 @@ import static dev.natsbroker.spring.Wait.await;
 
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.annotation.JetStreamListener;
+import dev.natsbroker.spring.avro.BucketSchemaRegistry;
+import dev.natsbroker.spring.avro.SchemaVersion;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.release.RecordedStore;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -24,7 +26,8 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 /**
  * An application with partitioned streams and a schema bucket. As a program, it writes the store for {@link ReleasedApplicationTest} to the file that the
- * argument names. Of each customer's orders, the first is then handled and the second waits.
+ * argument names. Of each customer's orders, the first is then handled and the second waits. Beside it stand the applications of
+ * {@link ReleasedDeploymentsTest}.
  */
 final class RecordedApplication implements AutoCloseable {
     static final List<String> CUSTOMERS = List.of("ann", "bob", "cy", "dora", "emil", "fay", "gus", "hal");
@@ -72,7 +75,10 @@ final class RecordedApplication implements AutoCloseable {
                 CUSTOMERS.forEach(application::visit);
                 application.sendStock("{'name':'count','type':'int','default':7}");
                 application.sendStock("{'name':'shelf','type':'string','default':'top'}");
+                application.retireAVersion();
             }
+            new RecordedDeployments(store).write();
+            new RecordedPartitionChanges(store).write();
             store.stopAndSave(Path.of(arguments[0]));
         }
     }
@@ -87,9 +93,27 @@ final class RecordedApplication implements AutoCloseable {
 
     /** Sends a version of a record that has only this field, with its default. */
     void sendStock(String field) {
-        String json = "{'type':'record','name':'shop.Stock','fields':[" + field + "]}";
-        Schema schema = new Schema.Parser().parse(json.replace('\'', '"'));
-        jetStream().publish("stock", new GenericRecordBuilder(schema).build());
+        jetStream().publish("stock", new GenericRecordBuilder(schemaOf("shop.Stock", field)).build());
+    }
+
+    private static Schema schemaOf(String record, String field) {
+        String json = "{'type':'record','name':'" + record + "','fields':[" + field + "]}";
+        return new Schema.Parser().parse(json.replace('\'', '"'));
+    }
+
+    /** Of the two versions of {@code shop.Price}, the first is then retired. */
+    private void retireAVersion() {
+        schemas().register(schemaOf("shop.Price", "{'name':'cents','type':'int','default':0}"));
+        schemas().register(schemaOf("shop.Price", "{'name':'currency','type':'string','default':''}"));
+        schemas().retire("shop.Price", versionsOfPrice().get(0).id());
+    }
+
+    List<SchemaVersion> versionsOfPrice() {
+        return schemas().versions().getOrDefault("shop.Price", List.of());
+    }
+
+    private BucketSchemaRegistry schemas() {
+        return context.getBean(BucketSchemaRegistry.class);
     }
 
     GenericRecord readStock(long sequence) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.spring.avro.SchemaVersion;
 import dev.natsbroker.spring.release.RecordedStore;
 import dev.natsbroker.spring.release.Releases;
 import io.nats.client.api.PublishAck;
@@ -76,6 +77,21 @@ class ReleasedApplicationTest {
 
             application.sendStock("{'name':'price','type':'int','default':3}");
             assertThat(application.readStock(3).get("price")).isEqualTo(3);
+        }
+    }
+
+    static List<String> releasesThatRetire() {
+        return Releases.since("0.6.0");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesThatRetire")
+    void shouldKnowWhichVersionOfASchemaIsRetired(String release) throws IOException {
+        try (RecordedStore store = RecordedStore.of(release);
+                RecordedApplication application = new RecordedApplication(store)) {
+            assertThat(application.versionsOfPrice())
+                    .map(SchemaVersion::isRetired)
+                    .containsExactly(true, false);
         }
     }
 }

@@ -106,6 +106,15 @@ class ReleasedStoresTest {
                 new RecordedProducers(client).assertThatWorkContinues();
                 new RecordedMisses(client).assertThatWorkContinues();
             }
+            if (isAtLeast("0.6.0", release)) {
+                new RecordedMirrors(client).assertThatWorkContinues();
+                if (!kind.isEncrypted()) {
+                    new RecordedSparseIndex(client).assertThatWorkContinues();
+                }
+                if (RecordedLostSubject.isIn(kind)) {
+                    new RecordedLostSubject(client).assertThatWorkContinues();
+                }
+            }
             if (kind.isTakenOver()) {
                 new RecordedTakeover(client).assertThatWorkContinues(folder.resolve("S1"));
             }

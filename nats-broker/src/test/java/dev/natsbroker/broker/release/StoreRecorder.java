@@ -68,11 +68,21 @@ final class StoreRecorder implements AutoCloseable {
         try (StoreContents client = start(launcher)) {
             create(client);
             work(client, 0);
+            if (!kind.isEncrypted()) {
+                new RecordedSparseIndex(client).write(count);
+                RecordedSparseIndex.awaitFiles(stores, kind);
+            }
         }
         stop(false);
+        if (RecordedLostSubject.isIn(kind)) {
+            RecordedLostSubject.damage(stores);
+        }
         try (StoreContents client = start(launcher)) {
             client.describe(); // waits for the leaders
             work(client, 1);
+            if (RecordedLostSubject.isIn(kind)) {
+                new RecordedLostSubject(client).assertThatItCannotBeRead();
+            }
             Files.write(stores.resolve(CONTENTS), client.describe());
         }
         stop(kind.isKilled());
@@ -102,6 +112,10 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedBlobs(client, kind).create(count);
         new RecordedProducers(client).create(count);
         new RecordedMisses(client).create(count);
+        new RecordedMirrors(client).create(count);
+        if (RecordedLostSubject.isIn(kind)) {
+            new RecordedLostSubject(client).create();
+        }
     }
 
     private void work(StoreContents client, int half) throws Exception {
@@ -112,6 +126,7 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedBlobs(client, kind).write(half);
         new RecordedProducers(client).write(half);
         new RecordedMisses(client).write(half);
+        new RecordedMirrors(client).write(half);
         int mqttPort = URI.create(listening("S1", "MQTT clients")).getPort();
         new RecordedSessions(mqttPort).write(half);
         new RecordedUserSessions(mqttPort).write(half);

@@ -4,6 +4,10 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.bench.spring.Postgres;
+import dev.natsbroker.spring.debezium.resync.ResyncReport;
+import dev.natsbroker.spring.debezium.resync.TableState;
+import dev.natsbroker.spring.debezium.resync.TableState.Scope;
+import dev.natsbroker.spring.debezium.resync.TableStore;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.release.RecordedStore;
 import java.nio.file.Path;
@@ -15,9 +19,12 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * Writes the store for {@link ReleasedCaptureTest} to the file that the argument names. The source "words" has read two words, and "shop" one insert from
- * PostgreSQL, which must be installed.
+ * PostgreSQL, which must be installed. Since 0.6.0 that table has the report of a dry run, and a resync is due.
  */
 final class RecordedCapture {
+    static final String TABLE = "public.orders";
+    static final String REASON = "an operator has requested a resync";
+
     private RecordedCapture() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -41,8 +48,20 @@ final class RecordedCapture {
                                 !state(instance, "shop").position().offsets().isEmpty());
                 jdbc.execute("INSERT INTO orders VALUES (1)");
                 awaitSaved(instance, "shop", 1);
+                await().ignoreExceptions().until(() -> {
+                    tables(instance).update(all -> all.with(TABLE, TableState::withDryRun));
+                    ResyncReport report = tables(instance).reportOf(TABLE);
+                    return report != null && report.rows() == 1;
+                });
             }
         }
+        try (Instance instance = start(store, List.of())) {
+            tables(instance).update(all -> all.with(TABLE, state -> state.requested(REASON, Scope.ALL_ROWS)));
+        }
+    }
+
+    static TableStore tables(Instance instance) {
+        return new StateStore(instance.bean(KeyValueOperations.class), "shop").tables();
     }
 
     static List<String> reading(String words) {

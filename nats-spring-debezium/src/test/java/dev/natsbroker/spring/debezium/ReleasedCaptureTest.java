@@ -3,10 +3,14 @@ package dev.natsbroker.spring.debezium;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.debezium.resync.TableStore;
 import dev.natsbroker.spring.release.RecordedStore;
 import dev.natsbroker.spring.release.Releases;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +54,35 @@ class ReleasedCaptureTest {
                     .isNotNull()
                     .isEqualTo(LogPlace.fromHeader(header, state.position().epoch()));
         }
+    }
+
+    static List<String> releasesThatResync() {
+        return Releases.since("0.6.0");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesThatResync")
+    void shouldReadAllOfTheStatesAndReportsOfTables(String release) throws IOException {
+        try (RecordedStore store = RecordedStore.of(release);
+                Instance instance = RecordedCapture.start(store, List.of())) {
+            TableStore tables = RecordedCapture.tables(instance);
+
+            assertThat(tables.read().of(RecordedCapture.TABLE).doubt()).isEqualTo(RecordedCapture.REASON);
+            assertThatItHasAllOf(treeOf(tables.read()), unzipped(instance, "shop.tables"));
+            assertThatItHasAllOf(
+                    treeOf(tables.reportOf(RecordedCapture.TABLE)),
+                    unzipped(instance, "shop.reports.cHVibGljLm9yZGVycw=="));
+        }
+    }
+
+    private static JsonNode treeOf(@Nullable Object read) {
+        return StateStore.JSON.readTree(StateStore.JSON.writeValueAsBytes(read));
+    }
+
+    private static JsonNode unzipped(Instance instance, String key) throws IOException {
+        byte[] saved = instance.bean(JetStreamOperations.class)
+                .execute(nats -> nats.keyValue("source-positions").get(key).getValue());
+        return StateStore.JSON.readTree(new GZIPInputStream(new ByteArrayInputStream(saved)));
     }
 
     /** A later version may add members. */
