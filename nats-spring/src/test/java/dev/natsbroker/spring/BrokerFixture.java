@@ -78,6 +78,11 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         hasAckV2 = context.getTags().contains(ACK_V2) || Boolean.getBoolean(ACK_V2);
+        open();
+    }
+
+    /** Starts it for a program, which has no test's context. */
+    public void open() throws IOException {
         store = Files.createTempDirectory("nats-spring");
         port = new ReservedPort();
         start();

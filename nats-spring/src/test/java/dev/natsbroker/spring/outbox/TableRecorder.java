@@ -37,8 +37,8 @@ final class TableRecorder extends OutboxFixture {
 
     public static void main(String[] arguments) throws Exception {
         Path folder = Files.createDirectories(Path.of(arguments[0]));
-        nats.beforeAll(null);
-        source.beforeAll(null);
+        nats.open();
+        source.open();
         try {
             new TableRecorder("jdbc:h2:mem:recorded;DB_CLOSE_DELAY=-1").record(folder);
             for (DatabaseServer server : List.of(DatabaseServer.postgresql(), DatabaseServer.mariadb())) {
