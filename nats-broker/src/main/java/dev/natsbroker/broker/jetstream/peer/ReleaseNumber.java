@@ -9,7 +9,7 @@ package dev.natsbroker.broker.jetstream.peer;
 public record ReleaseNumber(int number) {
 
     /** The release of this server. Raising it moves the rule. */
-    public static final ReleaseNumber OWN = new ReleaseNumber(6);
+    public static final ReleaseNumber OWN = new ReleaseNumber(7);
 
     /** The release of a server that reports none, as those up to 0.4.0 do. */
     public static ReleaseNumber of(ServerProfile profile) {

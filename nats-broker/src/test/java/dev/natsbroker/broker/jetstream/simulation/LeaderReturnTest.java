@@ -78,7 +78,7 @@ class LeaderReturnTest {
         streams.world.runFor(Duration.ofSeconds(60));
         assertThat(streams.ledBy("S1")).isZero();
 
-        OldServer old = OldServer.start(streams.world, "OLD", OldServer.RELEASE_4);
+        OldServer old = OldServer.start(streams.world, "OLD", OldServer.WITHOUT_PRODUCERS);
         streams.world.runFor(Duration.ofSeconds(1));
         streams.world.returnsLeaders = true;
         streams.world.runFor(Duration.ofSeconds(60));

@@ -14,6 +14,10 @@ final class OldServer {
     private static final String RELEASE_3 = RELEASE_2.replace("[]}", "[],\"importsStores\":true},\"replicas\":{}");
     static final String RELEASE_4 = RELEASE_3.replace("true", "true,\"keepsMessages\":true");
 
+    /** The profile of 0.4.0 under a number that is not refused, so that it reaches the guards for such a server. */
+    static final String WITHOUT_PRODUCERS =
+            RELEASE_4.replace("true}", "true},\"release\":" + (ReleaseNumber.OWN.number() - 2));
+
     private final World world;
     private final SimulatedServer sender;
     private final byte[] heartbeat;

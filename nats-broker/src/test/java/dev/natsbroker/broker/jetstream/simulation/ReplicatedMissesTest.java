@@ -37,7 +37,7 @@ class ReplicatedMissesTest {
         cluster.client.insist("CONSUMER.CREATE.s.c", "{'stream_name':'s','config':{'durable_name':'c'}}", any -> true);
         SimulatedServer replaced = world.servers.get("S3");
         replaced.kill();
-        OldServer old = OldServer.start(world, "S3", OldServer.RELEASE_4);
+        OldServer old = OldServer.start(world, "S3", OldServer.WITHOUT_PRODUCERS);
         world.runFor(Duration.ofSeconds(5));
         publish(3);
         assertThat(missed()).isEqualTo(2);

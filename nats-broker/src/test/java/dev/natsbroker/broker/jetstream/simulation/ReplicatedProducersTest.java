@@ -164,7 +164,7 @@ class ReplicatedProducersTest {
             publish(1, 2);
             SimulatedDisk disk = kill("S3");
 
-            OldServer old = OldServer.start(world, "S3", OldServer.RELEASE_4);
+            OldServer old = OldServer.start(world, "S3", OldServer.WITHOUT_PRODUCERS);
             world.runFor(Duration.ofSeconds(5));
             assertThat(send(producer.reply(2, 0, REPEAT))).contains("11003");
             assertThat(send(producer.reply(3, 0, 0))).contains("\"seq\":5").doesNotContain("ordered");
