@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure;
 
 import static dev.natsbroker.spring.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.annotation.JetStreamListener;
@@ -79,6 +80,9 @@ final class RecordedApplication implements AutoCloseable {
             }
             new RecordedDeployments(store).write();
             new RecordedPartitionChanges(store).write();
+            assertThat(new RecordedDeployments(store).storedKeys())
+                    .as("a new key of the starter needs a case that stores it")
+                    .containsExactlyInAnyOrderElementsOf(RecordedDeployments.declaredKeys());
             store.stopAndSave(Path.of(arguments[0]));
         }
     }

@@ -7,9 +7,16 @@ import dev.natsbroker.autoconfigure.RecordedInstance.Receiver;
 import dev.natsbroker.spring.annotation.JetStreamHandler;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.release.RecordedStore;
+import dev.natsbroker.spring.support.StarterMetadata;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.api.StreamInfo;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,6 +161,28 @@ record RecordedDeployments(RecordedStore store) {
                     Objects.requireNonNull(ReflectionTestUtils.invokeMethod(marker, "mark", created));
             first.ask(jetStream -> jetStream.updateStream(marked));
         }
+    }
+
+    /** The starter's keys in the metadata of all streams and consumers. */
+    Set<String> storedKeys() {
+        Set<String> keys = new TreeSet<>();
+        try (RecordedInstance reader = new RecordedInstance(store, "NONE", null)) {
+            for (StreamInfo info : reader.ask(JetStreamManagement::getStreams)) {
+                StreamConfiguration stream = info.getConfiguration();
+                keys.addAll(Objects.requireNonNullElse(stream.getMetadata(), Map.<String, String>of())
+                        .keySet());
+                reader.ask(jetStream -> jetStream.getConsumers(stream.getName()))
+                        .forEach(consumer -> keys.addAll(consumer.getConsumerConfiguration()
+                                .getMetadata()
+                                .keySet()));
+            }
+        }
+        keys.removeIf(key -> key.startsWith("_nats.") || key.startsWith("broker."));
+        return keys;
+    }
+
+    static List<String> declaredKeys() {
+        return Stream.of(StarterMetadata.values()).map(StarterMetadata::key).toList();
     }
 
     private RecordedInstance start(

@@ -54,6 +54,13 @@ class ReleasedDeploymentsTest {
     }
 
     @Test
+    void shouldKnowEachKeyThatTheReleaseHasStored() {
+        assertThat(deployments.storedKeys())
+                .hasSizeGreaterThanOrEqualTo(18)
+                .isSubsetOf(RecordedDeployments.declaredKeys());
+    }
+
+    @Test
     void shouldKeepMessagesForTheReleaseThatHasAskedForTheirSubject() {
         try (RecordedInstance old = deployments.parcels("parcels.sent")) {
             old.publish("parcels.sent", "sent 2");

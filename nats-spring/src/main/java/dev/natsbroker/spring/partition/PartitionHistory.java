@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,24 +17,25 @@ import java.util.stream.Stream;
 public record PartitionHistory(List<Integer> counts, Instant idsExpireAt) {
     static final PartitionHistory NONE = new PartitionHistory(List.of(), Instant.EPOCH);
 
-    private static final String COUNTS = "partition.former_counts";
-    private static final String IDS_EXPIRE = "partition.former_ids_expire";
-
     static PartitionHistory in(Map<String, String> metadata) {
-        String counts = metadata.get(COUNTS);
+        String counts = StarterMetadata.PARTITION_FORMER_COUNTS.in(metadata);
         return counts == null
                 ? NONE
                 : new PartitionHistory(
                         Stream.of(counts.split(" ")).map(Integer::valueOf).toList(),
-                        Instant.ofEpochSecond(Long.parseLong(metadata.getOrDefault(IDS_EXPIRE, "0"))));
+                        Instant.ofEpochSecond(
+                                Long.parseLong(StarterMetadata.PARTITION_FORMER_IDS_EXPIRE.in(metadata, "0"))));
     }
 
     void addTo(Map<String, String> metadata) {
         if (!isEmpty()) {
-            metadata.put(COUNTS, counts.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+            metadata.put(
+                    StarterMetadata.PARTITION_FORMER_COUNTS.key(),
+                    counts.stream().map(String::valueOf).collect(Collectors.joining(" ")));
         }
         if (idsExpireAt.isAfter(Instant.EPOCH)) {
-            metadata.put(IDS_EXPIRE, Long.toString(idsExpireAt.getEpochSecond()));
+            metadata.put(
+                    StarterMetadata.PARTITION_FORMER_IDS_EXPIRE.key(), Long.toString(idsExpireAt.getEpochSecond()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.partition;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.api.SubjectTransform;
@@ -18,11 +19,8 @@ public enum PartitionState {
     /** A stream that has given its subjects to partitions. It keeps its messages and consumers. */
     RETIRED;
 
-    private static final String STATE = "partition.state";
-    private static final String AFTER = "partition.after";
-
     public static PartitionState of(StreamConfiguration stream) {
-        String stated = Partitioning.metadataOf(stream).get(STATE);
+        String stated = StarterMetadata.PARTITION_STATE.in(Partitioning.metadataOf(stream));
         return Stream.of(values())
                 .filter(state -> state.text().equals(stated))
                 .findAny()
@@ -35,7 +33,7 @@ public enum PartitionState {
 
     /** The sequence up to which the parent of an open partition may have messages with its keys. */
     static long boundaryOf(StreamConfiguration partition) {
-        return Long.parseLong(Partitioning.metadataOf(partition).getOrDefault(AFTER, "0"));
+        return Long.parseLong(StarterMetadata.PARTITION_AFTER.in(Partitioning.metadataOf(partition), "0"));
     }
 
     /** The second subject lets a lookup find it. */
@@ -55,7 +53,7 @@ public enum PartitionState {
     public static StreamConfiguration open(
             Partitioning stream, StreamConfiguration prepared, int number, long boundary) {
         Map<String, String> metadata = OPEN.addTo(prepared);
-        metadata.put(AFTER, Long.toString(boundary));
+        metadata.put(StarterMetadata.PARTITION_AFTER.key(), Long.toString(boundary));
         return stream.configure(
                 StreamConfiguration.builder(prepared).metadata(metadata).build(), number);
     }
@@ -70,7 +68,7 @@ public enum PartitionState {
 
     private Map<String, String> addTo(StreamConfiguration stream) {
         Map<String, String> metadata = new TreeMap<>(Partitioning.metadataOf(stream));
-        metadata.put(STATE, text());
+        metadata.put(StarterMetadata.PARTITION_STATE.key(), text());
         return metadata;
     }
 

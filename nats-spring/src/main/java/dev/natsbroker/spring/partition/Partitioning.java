@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.partition;
 
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.StarterMetadata;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import io.nats.client.api.Republish;
 import io.nats.client.api.StreamConfiguration;
@@ -32,12 +33,6 @@ public final class Partitioning {
     public static final int UNDIVIDED = -1;
 
     static final String ANY_PREFIX = "*.*.>";
-
-    private static final String STREAM = "partition.of";
-    private static final String NUMBER = "partition.number";
-    private static final String COUNT = "partition.count";
-    private static final String KEY = "partition.by";
-    private static final String SUBJECTS = "partition.subjects";
 
     private static final int FNV_OFFSET = 0x811c9dc5;
     private static final int FNV_PRIME = 0x01000193;
@@ -101,28 +96,28 @@ public final class Partitioning {
      */
     public static @Nullable Partitioning in(StreamConfiguration configuration) {
         Map<String, String> metadata = metadataOf(configuration);
-        String count = metadata.get(COUNT);
+        String count = StarterMetadata.PARTITION_COUNT.in(metadata);
         if (count == null) {
             return null;
         }
         String name = String.valueOf(configuration.getName());
         if (!count.matches("-?\\d{1,9}")) {
-            throw new IllegalArgumentException(
-                    "Stream '" + name + "' has the metadata " + COUNT + " = '" + count + "', which must be a number");
+            throw new IllegalArgumentException("Stream '" + name + "' has the metadata "
+                    + StarterMetadata.PARTITION_COUNT.key() + " = '" + count + "', which must be a number");
         }
-        String templates = metadata.get(SUBJECTS);
+        String templates = StarterMetadata.PARTITION_SUBJECTS.in(metadata);
         List<String> own = configuration.getSubjects().isEmpty() ? List.of(name) : configuration.getSubjects();
         return new Partitioning(
-                metadata.getOrDefault(STREAM, name),
+                StarterMetadata.PARTITION_OF.in(metadata, name),
                 Integer.parseInt(count),
-                metadata.get(KEY),
+                StarterMetadata.PARTITION_BY.in(metadata),
                 templates == null ? own : List.of(templates.split(" ")),
                 PartitionHistory.in(metadata));
     }
 
     /** The same for a declaration only: null for the configuration of a partition. */
     public static @Nullable Partitioning declaredBy(StreamConfiguration configuration) {
-        return metadataOf(configuration).containsKey(NUMBER) ? null : in(configuration);
+        return StarterMetadata.PARTITION_NUMBER.isIn(metadataOf(configuration)) ? null : in(configuration);
     }
 
     static Map<String, String> metadataOf(StreamConfiguration configuration) {
@@ -140,7 +135,7 @@ public final class Partitioning {
     /** The configuration of one partition of a declared stream. */
     public StreamConfiguration configure(StreamConfiguration declared, int number) {
         Map<String, String> metadata = describeIn(declared);
-        metadata.put(NUMBER, Integer.toString(number));
+        metadata.put(StarterMetadata.PARTITION_NUMBER.key(), Integer.toString(number));
         return StreamConfiguration.builder(declared)
                 .name(streamOf(number))
                 .subjects(subjectsOf(number))
@@ -175,11 +170,11 @@ public final class Partitioning {
     private Map<String, String> describeIn(StreamConfiguration configuration) {
         Map<String, String> metadata = new TreeMap<>(metadataOf(configuration));
         history.addTo(metadata);
-        metadata.put(STREAM, stream);
-        metadata.put(COUNT, Integer.toString(count()));
-        metadata.put(SUBJECTS, String.join(" ", templates));
+        metadata.put(StarterMetadata.PARTITION_OF.key(), stream);
+        metadata.put(StarterMetadata.PARTITION_COUNT.key(), Integer.toString(count()));
+        metadata.put(StarterMetadata.PARTITION_SUBJECTS.key(), String.join(" ", templates));
         if (keyName != null) {
-            metadata.put(KEY, keyName);
+            metadata.put(StarterMetadata.PARTITION_BY.key(), keyName);
         }
         return metadata;
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -15,12 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public record ClaimedSubjects(SubjectFilters subjects, long sequence) {
-    private static final String KEY = "spring.subjects";
-    private static final String PARTLY_RESTORED = "spring.subjects-partly-restored";
-
     /** Null if the consumer has no such record. */
     public static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer) {
-        return in(consumer, KEY);
+        return in(consumer, StarterMetadata.SUBJECTS);
     }
 
     /** The subjects that the consumer has, or has lost without being meant to. */
@@ -32,26 +30,25 @@ public record ClaimedSubjects(SubjectFilters subjects, long sequence) {
 
     /** Whether a listener has ever put back only its own of several lost subjects. One with more subjects cannot see that in the filter. */
     static boolean werePartlyRestored(ConsumerConfiguration consumer) {
-        return consumer.getMetadata().containsKey(PARTLY_RESTORED);
+        return StarterMetadata.SUBJECTS_PARTLY_RESTORED.isIn(consumer.getMetadata());
     }
 
     static ConsumerConfiguration markPartlyRestored(ConsumerConfiguration consumer) {
-        return ConsumerMetadata.with(consumer, PARTLY_RESTORED, "true");
+        return ConsumerMetadata.with(consumer, StarterMetadata.SUBJECTS_PARTLY_RESTORED.key(), "true");
     }
 
-    static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer, String key) {
-        List<String> words =
-                List.of(consumer.getMetadata().getOrDefault(key, "").split(" ", -1));
+    static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer, StarterMetadata key) {
+        List<String> words = List.of(key.in(consumer.getMetadata(), "").split(" ", -1));
         return words.get(0).matches("\\d{1,18}")
                 ? new ClaimedSubjects(SubjectFilters.of(words.subList(1, words.size())), Long.parseLong(words.get(0)))
                 : null;
     }
 
     public ConsumerConfiguration addTo(ConsumerConfiguration consumer) {
-        return addTo(consumer, KEY);
+        return addTo(consumer, StarterMetadata.SUBJECTS);
     }
 
-    ConsumerConfiguration addTo(ConsumerConfiguration consumer, String key) {
-        return ConsumerMetadata.with(consumer, key, sequence + " " + String.join(" ", subjects.subjects()));
+    ConsumerConfiguration addTo(ConsumerConfiguration consumer, StarterMetadata key) {
+        return ConsumerMetadata.with(consumer, key.key(), sequence + " " + String.join(" ", subjects.subjects()));
     }
 }

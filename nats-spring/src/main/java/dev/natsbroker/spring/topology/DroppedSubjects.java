@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.api.ConsumerConfiguration;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -14,18 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public record DroppedSubjects(SubjectFilters subjects, long sequence) {
-    static final String KEY = "spring.dropped_subjects";
-
     /** Stands for the sequence until the consumer has its new filter. */
     static final long UNKNOWN_SEQUENCE = 999_999_999_999_999_999L;
 
     /** Null if the consumer has no such record. */
     public static @Nullable DroppedSubjects in(ConsumerConfiguration consumer) {
-        ClaimedSubjects former = ClaimedSubjects.in(consumer, KEY);
+        ClaimedSubjects former = ClaimedSubjects.in(consumer, StarterMetadata.DROPPED_SUBJECTS);
         return former == null ? null : new DroppedSubjects(former.subjects(), former.sequence());
     }
 
     ConsumerConfiguration addTo(ConsumerConfiguration consumer) {
-        return new ClaimedSubjects(subjects, sequence).addTo(consumer, KEY);
+        return new ClaimedSubjects(subjects, sequence).addTo(consumer, StarterMetadata.DROPPED_SUBJECTS);
     }
 }

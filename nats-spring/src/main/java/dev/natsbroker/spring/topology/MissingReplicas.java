@@ -2,6 +2,7 @@ package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -23,7 +24,6 @@ import org.springframework.util.StringUtils;
  */
 final class MissingReplicas {
     private static final Logger log = LoggerFactory.getLogger(MissingReplicas.class);
-    private static final String MARK = "spring.missing_replicas";
     private static final Duration INTERVAL = Duration.ofSeconds(15);
 
     private final Connection connection;
@@ -40,13 +40,13 @@ final class MissingReplicas {
 
     static StreamConfiguration mark(StreamConfiguration configuration) {
         Map<String, String> metadata = DefaultReplicas.metadata(configuration);
-        metadata.put(MARK, "true");
+        metadata.put(StarterMetadata.MISSING_REPLICAS.key(), "true");
         return StreamConfiguration.builder(configuration).metadata(metadata).build();
     }
 
     static boolean isMarked(StreamConfiguration configuration) {
         return configuration.getReplicas() == 1
-                && DefaultReplicas.metadata(configuration).containsKey(MARK);
+                && StarterMetadata.MISSING_REPLICAS.isIn(DefaultReplicas.metadata(configuration));
     }
 
     /** Adds the replicas of an existing stream if that is allowed and possible, and otherwise warns. Blocks. */
@@ -96,7 +96,7 @@ final class MissingReplicas {
         StreamConfiguration present = jetStream.getStreamInfo(stream).getConfiguration();
         if (isMarked(present)) {
             Map<String, String> metadata = DefaultReplicas.metadata(present);
-            metadata.remove(MARK);
+            metadata.remove(StarterMetadata.MISSING_REPLICAS.key());
             jetStream.updateStream(StreamConfiguration.builder(present)
                     .metadata(metadata)
                     .replicas(ReplicaChoice.REPLICAS)

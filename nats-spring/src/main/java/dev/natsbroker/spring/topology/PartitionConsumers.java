@@ -2,6 +2,7 @@ package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -96,7 +97,7 @@ record PartitionConsumers(Connection connection, JetStreamManagement jetStream, 
     /** Those of the parent mean nothing in a new partition. */
     private static ConsumerConfiguration withoutSequences(ConsumerConfiguration consumer) {
         ClaimedSubjects claimed = ClaimedSubjects.in(consumer);
-        ConsumerConfiguration copy = ConsumerMetadata.with(consumer, DroppedSubjects.KEY, null);
+        ConsumerConfiguration copy = ConsumerMetadata.with(consumer, StarterMetadata.DROPPED_SUBJECTS.key(), null);
         return claimed == null ? copy : new ClaimedSubjects(claimed.subjects(), 0).addTo(copy);
     }
 

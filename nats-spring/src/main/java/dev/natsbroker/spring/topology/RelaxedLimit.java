@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.api.ConsumerConfiguration;
 import org.apiguardian.api.API;
 
@@ -11,15 +12,15 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public enum RelaxedLimit {
     /** Each time that a waiting message is returned counts as a delivery. */
-    MAX_DELIVER("spring.max_deliver", -1),
+    MAX_DELIVER(StarterMetadata.MAX_DELIVER, -1),
 
     /** Waiting messages are unacknowledged, and would soon hold up all others. */
-    MAX_ACK_PENDING("spring.max_ack_pending", 100_000);
+    MAX_ACK_PENDING(StarterMetadata.MAX_ACK_PENDING, 100_000);
 
-    private final String key;
+    private final StarterMetadata key;
     private final long relaxed;
 
-    RelaxedLimit(String key, long relaxed) {
+    RelaxedLimit(StarterMetadata key, long relaxed) {
         this.key = key;
         this.relaxed = relaxed;
     }
@@ -32,21 +33,21 @@ public enum RelaxedLimit {
     /** False also if somebody has set the limit since. */
     public boolean isIn(ConsumerConfiguration consumer) {
         return valueIn(consumer) == relaxed
-                && consumer.getMetadata().getOrDefault(key, "").matches("\\d{1,9}");
+                && key.in(consumer.getMetadata(), "").matches("\\d{1,9}");
     }
 
     public ConsumerConfiguration relax(ConsumerConfiguration consumer) {
         long value = valueIn(consumer);
         return value <= 0 || value == relaxed
                 ? consumer
-                : set(ConsumerMetadata.with(consumer, key, Long.toString(value)), relaxed);
+                : set(ConsumerMetadata.with(consumer, key.key(), Long.toString(value)), relaxed);
     }
 
     private ConsumerConfiguration restore(ConsumerConfiguration consumer) {
         return isIn(consumer)
                 ? set(
-                        ConsumerMetadata.with(consumer, key, null),
-                        Long.parseLong(consumer.getMetadata().getOrDefault(key, "")))
+                        ConsumerMetadata.with(consumer, key.key(), null),
+                        Long.parseLong(key.in(consumer.getMetadata(), "")))
                 : consumer;
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import dev.natsbroker.spring.support.SubjectMatcher;
 import dev.natsbroker.spring.topology.ConsumerMetadata;
 import io.nats.client.JetStreamApiException;
@@ -23,7 +24,6 @@ public record ClaimedMethods(Set<String> own) {
     public static final ClaimedMethods NONE = new ClaimedMethods(Set.of());
 
     private static final Logger log = LoggerFactory.getLogger(ClaimedMethods.class);
-    private static final String KEY = "spring.methods";
 
     /** Whether another release has a method for this subject that this one lacks. */
     boolean hasOtherFor(String subject, ConsumerConfiguration consumer) {
@@ -40,7 +40,8 @@ public record ClaimedMethods(Set<String> own) {
         if (!overwrites) {
             all.addAll(in(consumer));
         }
-        return ConsumerMetadata.with(consumer, KEY, all.isEmpty() ? null : String.join("\n", all));
+        return ConsumerMetadata.with(
+                consumer, StarterMetadata.METHODS.key(), all.isEmpty() ? null : String.join("\n", all));
     }
 
     /** Adds them to an existing consumer. A refusal is no failure, because the listener's user has never needed to update it. */
@@ -59,6 +60,6 @@ public record ClaimedMethods(Set<String> own) {
     }
 
     private static Set<String> in(ConsumerConfiguration consumer) {
-        return consumer.getMetadata().getOrDefault(KEY, "").lines().collect(Collectors.toSet());
+        return StarterMetadata.METHODS.in(consumer.getMetadata(), "").lines().collect(Collectors.toSet());
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.ConsumerMetadata;
 import dev.natsbroker.spring.topology.Difference;
@@ -13,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps listener settings to consumer configuration fields, using the server's field names. */
 final class ConsumerFields {
-    /** Metadata that tells the order of all messages from an order by key on a server that knew no parallel keys. */
-    static final String ONE_AT_A_TIME = "spring.one_at_a_time";
-
     private ConsumerFields() {}
 
     /** Applies the listener's settings to {@code builder}, leaving other fields unchanged. */
@@ -56,7 +54,7 @@ final class ConsumerFields {
         }
         applyOrder(wanted, builder);
         if (wanted.isOneAtATime() && wanted.provision().mayUpdate()) {
-            builder.metadata(ConsumerMetadata.with(builder.build(), ONE_AT_A_TIME, "true")
+            builder.metadata(ConsumerMetadata.with(builder.build(), StarterMetadata.ONE_AT_A_TIME.key(), "true")
                     .getMetadata());
         }
     }
@@ -64,7 +62,7 @@ final class ConsumerFields {
     /** Removes the order that only other releases have asked for. */
     static ConsumerConfiguration withoutOtherOrder(ListenerConsumer wanted, ConsumerConfiguration existing) {
         BrokerMetadata rule = BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT;
-        ConsumerConfiguration rest = ConsumerMetadata.with(existing, ONE_AT_A_TIME, null);
+        ConsumerConfiguration rest = ConsumerMetadata.with(existing, StarterMetadata.ONE_AT_A_TIME.key(), null);
         if (KeyOrder.parse(rule.configured(rest.getMetadata())) != null) {
             rest = ConsumerMetadata.with(rest, rule.key(), null);
         }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.core.JetStreamException;
+import dev.natsbroker.spring.support.StarterMetadata;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -67,7 +68,7 @@ public final class MessageKeyOrder {
         ConsumerInfo info = existing;
         if (isOutdated
                 && consumer.provision().mayUpdate()
-                && !configuration.getMetadata().containsKey(ConsumerFields.ONE_AT_A_TIME)) {
+                && !StarterMetadata.ONE_AT_A_TIME.isIn(configuration.getMetadata())) {
             try {
                 info = jetStream.updateConsumer(consumer.stream(), withKeys(configuration));
             } catch (JetStreamApiException e) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.util.Map;
@@ -7,7 +8,6 @@ import java.util.TreeMap;
 
 /** Marks the consumers whose results have always had message ids by position, because no release up to 0.3.0 has read them. */
 public final class ResultIdScheme {
-    private static final String KEY = "spring.result_ids";
     private static final String BY_POSITION = "position";
 
     private ResultIdScheme() {}
@@ -15,12 +15,12 @@ public final class ResultIdScheme {
     /** Marks a consumer that is about to be created. */
     static void markByPosition(ConsumerConfiguration.Builder consumer) {
         Map<String, String> metadata = new TreeMap<>(consumer.build().getMetadata());
-        metadata.put(KEY, BY_POSITION);
+        metadata.put(StarterMetadata.RESULT_IDS.key(), BY_POSITION);
         consumer.metadata(metadata);
     }
 
     public static boolean isByPosition(ConsumerInfo consumer) {
-        return BY_POSITION.equals(
-                consumer.getConsumerConfiguration().getMetadata().get(KEY));
+        return BY_POSITION.equals(StarterMetadata.RESULT_IDS.in(
+                consumer.getConsumerConfiguration().getMetadata()));
     }
 }
