@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # check.sh sets cache and jdk17
-# The build of a release's commit, from which .ci/record-release takes all that it records. It stays in the cache for a repeated run.
+# The build of a release's commit, from which .ci/record-release takes what it records, and .ci/check-released-tests its tests. It stays in the cache.
 
 # Sets released to a checkout of the commit $1.
 check_out_release() {
@@ -7,7 +7,7 @@ check_out_release() {
   mkdir -p "$cache/checkouts"
   exec 8>"$released.lock"
   flock -n 8 || fail "another run uses $released: wait for it to end"
-  if [[ -f $released/.git/built && $(git -C "$released" rev-parse HEAD) == "$1" && -z $(git -C "$released" status --porcelain) ]]; then
+  if [[ -f $released/.git/compiled && $(git -C "$released" rev-parse HEAD) == "$1" && -z $(git -C "$released" status --porcelain) ]]; then
     return
   fi
   rm -rf "$released"
@@ -15,19 +15,19 @@ check_out_release() {
   git -C "$released" checkout -q --detach "$1"
 }
 
-# Builds the server and the modules that the arguments name, and writes their class paths.
+# Builds all modules with their tests, which it does not run, and writes their class paths.
 build_release() {
-  [[ ! -f $released/.git/built ]] || return 0
+  [[ ! -f $released/.git/compiled ]] || return 0
   (
     cd "$released" &&
-      MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" maven "$jdk17" -q -pl "$(printf '%s,' "$@")nats-broker-app" -am \
-        package dependency:build-classpath -Dmdep.outputFile=target/class-path.txt -DskipTests -Denforcer.skip -Dmaven.antrun.skip \
+      MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" maven "$jdk17" -q package dependency:build-classpath -Dmdep.outputFile=target/class-path.txt \
+        -Dsurefire.includes=none -Dtest.kotlin.phase=process-test-classes -Dkotlin.compiler.daemon=false -Denforcer.skip -Dmaven.antrun.skip \
         -Dmaven.source.skip -Dmaven.javadoc.skip -Dlicense.skipAddThirdParty -Dassembly.skipAssembly -Dspring-boot.repackage.skip
-  ) && touch "$released/.git/built"
+  ) && touch "$released/.git/compiled"
 }
 
-# Prints a class path with the release's module $1, and the libraries of its tests.
+# Prints a class path with the release's module $1, and the libraries of its tests. The recorders bring their own fixtures.
 class_path_of() {
   local target=$released/$1/target
-  echo "$target/classes:$(<"$target/class-path.txt")"
+  echo "$target/classes:$(sed 's/[^:]*-tests\.jar:\?//g' "$target/class-path.txt")"
 }
