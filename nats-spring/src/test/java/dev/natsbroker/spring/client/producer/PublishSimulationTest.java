@@ -22,9 +22,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Streams that lose messages, answers, leaders and connections at random. Stream {@code a} offers sessions, and {@code b} does not. */
+/**
+ * Streams that lose messages, answers, leaders and connections at random. Stream {@code a} offers sessions, and {@code b} does not. No acknowledged
+ * message is lost, none is stored twice, and each has its outcome soon after the faults have ended.
+ */
 class PublishSimulationTest extends QueueFixture {
     private static final int MESSAGES = 3_000;
+    private static final int ROUNDS = 30;
+
+    /** For the longest silence, and for the time in which a missing stream may still appear. It is far below the delivery timeout. */
+    private static final Duration RECOVERY = Duration.ofSeconds(25);
+
+    private static final Duration TICK = Duration.ofMillis(50);
 
     private record Response(Sent to, String json) {}
 
@@ -59,6 +68,64 @@ class PublishSimulationTest extends QueueFixture {
             step(random);
         }
 
+        assertOutcomes();
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    @Tag("full")
+    void shouldEndEachPublishSoonAfterTheFaultsHaveEnded(long seed) {
+        timeouts = Timeouts.ofDelivery(Duration.ofHours(1), Duration.ofSeconds(5));
+        Random random = new Random(seed);
+
+        for (int round = 1; round <= ROUNDS; round++) {
+            while (published < MESSAGES / ROUNDS * round) {
+                step(random);
+            }
+            runWithoutFaults();
+            assertThat(queue.ledger().size())
+                    .as("publishes without an outcome, %s after the faults of round %d", RECOVERY, round)
+                    .isZero();
+        }
+
+        assertOutcomes();
+    }
+
+    private void runWithoutFaults() {
+        leaderless.clear();
+        if (!isConnected) {
+            isConnected = true;
+            queue.reconnected(true, now);
+        }
+        for (long end = now + RECOVERY.toNanos(); now < end && queue.ledger().size() > 0; pass(TICK)) {
+            answerLookups();
+            while (!wire.isEmpty() || !responses.isEmpty()) {
+                if (responses.isEmpty()) {
+                    receiveWithoutFaults(wire.remove());
+                } else {
+                    respond();
+                }
+            }
+            if (!roundTrips.isEmpty()) {
+                roundTrips.remove().accept(now);
+            }
+        }
+    }
+
+    private void receiveWithoutFaults(Sent sent) {
+        if (sent.stream().equals("x")) {
+            noResponders(sent);
+        } else {
+            responses.add(new Response(sent, store(sent)));
+        }
+    }
+
+    private void respond() {
+        Response response = responses.remove();
+        answer(response.to, response.json);
+    }
+
+    private void assertOutcomes() {
         assertThat(streams.values())
                 .allSatisfy(stored -> assertThat(stored).hasSizeGreaterThan(300).doesNotHaveDuplicates());
         assertThat(streams.get("a")).isSorted();
@@ -89,15 +156,14 @@ class PublishSimulationTest extends QueueFixture {
         } else if (event < 500 && !wire.isEmpty()) {
             receive(wire.remove(), random);
         } else if (event < 900 && !responses.isEmpty()) {
-            Response response = responses.remove();
-            answer(response.to, response.json);
+            respond();
         } else if (event >= 998) {
             reconnectOrDisconnect(random);
         } else if (event >= 994) {
             leaderless.clear();
             leaderless.add(List.of("a", "b", "none", "none").get(random.nextInt(4)));
         } else if (event >= 950) {
-            pass(Duration.ofMillis(50));
+            pass(TICK);
         } else if (event >= 900) {
             answerLookups();
             if (wire.isEmpty() && responses.isEmpty() && !roundTrips.isEmpty()) {
@@ -120,7 +186,7 @@ class PublishSimulationTest extends QueueFixture {
         if (sent.stream().equals("x") || leaderless.contains(sent.stream())) {
             noResponders(sent);
         } else if (random.nextInt(200) > 0) {
-            String json = sent.stream().equals("a") ? storeInSession(sent) : storeById(sent);
+            String json = store(sent);
             int fate = random.nextInt(200);
             if (fate <= 1) {
                 unacknowledged.add(sent.number());
@@ -129,6 +195,10 @@ class PublishSimulationTest extends QueueFixture {
                 responses.add(new Response(sent, fate == 1 ? error(503, ErrorCodes.CLUSTER_NOT_AVAILABLE) : json));
             }
         }
+    }
+
+    private String store(Sent sent) {
+        return sent.stream().equals("a") ? storeInSession(sent) : storeById(sent);
     }
 
     private String storeInSession(Sent sent) {
