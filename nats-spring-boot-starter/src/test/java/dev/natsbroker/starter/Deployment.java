@@ -3,7 +3,9 @@ package dev.natsbroker.starter;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.core.JetStreamOperations;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
+import io.nats.client.api.ConsumerInfo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -117,6 +119,12 @@ final class Deployment implements AutoCloseable {
         publish().join();
     }
 
+    /** Stops the newest instance, as a rollback does. The one before it then publishes. */
+    void stopNewest() {
+        instances.remove(instances.size() - 1).close();
+        publish().join();
+    }
+
     private ConfigurableApplicationContext run(Release release) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         String subjects =
@@ -184,6 +192,27 @@ final class Deployment implements AutoCloseable {
     /** In the order in which they were first handled. */
     List<Event> handled() {
         return calls().stream().map(Call::event).distinct().toList();
+    }
+
+    /** Whether a running instance has a method for it. */
+    boolean canHandle(Event event) {
+        return instances.stream()
+                .anyMatch(instance -> instance.getBean(Release.class).events().contains(event.name()));
+    }
+
+    /** The messages that the consumers have yet to deliver, or that are not acknowledged. */
+    long unfinished() {
+        return newest(JetStreamOperations.class).execute(connection -> {
+            JetStreamManagement jetStream = connection.jetStreamManagement();
+            long sum = 0;
+            for (String stream : jetStream.getStreamNames()) {
+                if (stream.matches(name + "(-.*)?")) {
+                    ConsumerInfo consumer = jetStream.getConsumerInfo(stream, "billing");
+                    sum += consumer.getNumPending() + consumer.getNumAckPending();
+                }
+            }
+            return sum;
+        });
     }
 
     long deadLetters() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.annotation.JetStreamHandler;
 import dev.natsbroker.spring.annotation.JetStreamListener;
+import dev.natsbroker.starter.Deployment.Call;
 import dev.natsbroker.starter.Deployment.Event;
 import dev.natsbroker.starter.Deployment.Receiver;
 import dev.natsbroker.starter.Deployment.Release;
@@ -20,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Takes each change that a release can make through a deployment that goes wrong. The manual has the same table. */
+/**
+ * Takes each change that a release can make through a deployment that goes wrong. The manual has the same table. No message is lost, none is handled
+ * twice, and none waits while an instance runs that can handle it.
+ */
 @Tag("full")
 class DeploymentTest {
     private static final Release PLACED = Release.of("placed");
@@ -104,7 +108,7 @@ class DeploymentTest {
 
     @ParameterizedTest
     @MethodSource("changes")
-    void shouldLoseNothing(Change change) {
+    void shouldHandleEachMessageOnce(Change change) {
         // given
         deployment.start(change.before());
 
@@ -118,6 +122,15 @@ class DeploymentTest {
 
         // then
         awaitAllHandled();
+
+        // and each release works alone: after a rollback that lasts, and after a deployment that is completed
+        deployment.stopNewest();
+        awaitAllThatCanBeHandled(change);
+        deployment.start(change.after());
+        awaitAllHandled();
+        deployment.stopOldest();
+        awaitAllThatCanBeHandled(change);
+
         if (change.before().properties().stream()
                 .noneMatch(each -> each.matches("stream.retention=(workqueue|interest)"))) {
             assertThat(deployment.stored()).isEqualTo(deployment.published().size());
@@ -129,8 +142,8 @@ class DeploymentTest {
 
     @Test
     @EmbeddedOnly
-    void shouldLoseNothingWithAnOrderByToken() {
-        shouldLoseNothing(new Change("a subject is added", PLACED, BOTH).with(BY_TOKEN));
+    void shouldHandleEachMessageOnceWithAnOrderByToken() {
+        shouldHandleEachMessageOnce(new Change("a subject is added", PLACED, BOTH).with(BY_TOKEN));
     }
 
     static Stream<Arguments> refusedChanges() {
@@ -168,7 +181,34 @@ class DeploymentTest {
     }
 
     private void awaitAllHandled() {
-        await().untilAsserted(() -> assertThat(deployment.handled()).containsAll(deployment.published()));
+        awaitHandled(deployment.published());
+    }
+
+    private void awaitAllThatCanBeHandled(Change change) {
+        awaitHandled(deployment.published().stream()
+                .filter(deployment::canHandle)
+                .filter(event -> !(change.asksForOrder() && isBehindAWaitingMessageOfItsKey(event)))
+                .toList());
+    }
+
+    /** In a consumer with an order, a message that waits for a release which does not run holds up the later ones of its key. */
+    private boolean isBehindAWaitingMessageOfItsKey(Event event) {
+        List<Event> handled = deployment.handled();
+        return deployment.published().stream()
+                .filter(earlier -> earlier.key().equals(event.key()) && earlier.number() < event.number())
+                .anyMatch(earlier -> !deployment.canHandle(earlier) && !handled.contains(earlier));
+    }
+
+    /** The others must still be in the consumer. No instance dies, and one that stops finishes its calls, so nothing may be repeated. */
+    private void awaitHandled(List<Event> expected) {
+        await().untilAsserted(() -> {
+            List<Event> handled = deployment.handled();
+            assertThat(handled.size() + deployment.unfinished())
+                    .as("lost, or not acknowledged: what is handled and what the consumers still have")
+                    .isEqualTo(deployment.published().size());
+            assertThat(handled).as("stuck").containsAll(expected);
+        });
+        assertThat(deployment.calls()).map(Call::event).as("repeated").doesNotHaveDuplicates();
         assertThat(deployment.calls())
                 .allMatch(call -> call.release().events().contains(call.event().name()));
         assertThat(deployment.deadLetters()).isZero();

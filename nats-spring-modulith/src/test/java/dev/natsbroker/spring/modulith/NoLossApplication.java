@@ -34,10 +34,12 @@ class NoLossApplication {
     /** What outlasts a restart. */
     static final class Ledger {
         final Set<String> handled = ConcurrentHashMap.newKeySet();
+        final Map<String, Integer> successes = new ConcurrentHashMap<>();
         private final Map<String, Integer> calls = new ConcurrentHashMap<>();
 
         Job attempt(Job job) {
             Assert.state(calls.merge(job.id(), 1, Integer::sum) > job.failures(), () -> job + " fails");
+            successes.merge(job.id(), 1, Integer::sum);
             return job;
         }
 

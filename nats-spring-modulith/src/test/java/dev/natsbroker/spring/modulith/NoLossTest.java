@@ -15,17 +15,22 @@ import io.nats.client.NUID;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PublishOptions;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,12 +39,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.modulith.events.IncompleteEventPublications;
 import org.springframework.modulith.events.core.EventPublicationRepository;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Listeners, the binder and Modulith on a cluster whose leaders die, with restarts, failing handlers and unreadable payloads. Each message is handled,
- * is a dead letter, or is still in its stream, which as a work queue keeps no other. The seed picks the faults; the timing differs from run to run.
+ * is a dead letter, or is still in its stream, which as a work queue keeps no other. When the faults have ended, the running application finishes its
+ * work, and repeats none. The seed picks the faults; the timing differs from run to run.
  */
 @Tag("full")
 @EmbeddedNats(servers = 3)
@@ -55,6 +62,7 @@ class NoLossTest {
     private final Set<String> harmless = new TreeSet<>();
 
     private final List<String> properties = new ArrayList<>(Wait.PROPERTIES);
+    private boolean hasDeadLetters;
     private JetStreamManagement streams;
     private ConfigurableApplicationContext application;
 
@@ -70,7 +78,8 @@ class NoLossTest {
         String[] servers = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> faults.server(number).clientUri().toString())
                 .toArray(String[]::new);
-        configure(servers, seed % 2 == 0);
+        hasDeadLetters = seed % 2 == 0;
+        configure(servers);
         Connection nats = Nats.connect(Options.builder()
                 .servers(servers)
                 .maxReconnects(-1)
@@ -84,22 +93,27 @@ class NoLossTest {
                 send(random);
                 disturb(random, faults);
             }
-            restart();
+
+            List<String> unfinished = awaitIdle();
             await().ignoreExceptions()
                     .untilAsserted(() ->
                             assertThat(done()).as("seed %d, harmless", seed).containsAll(harmless));
+            assertThatNothingIsRepeatedWithoutAFault(random, unfinished);
+            assertThatResubmittedEventsComplete();
 
             Set<String> accounted = new TreeSet<>();
-            application
-                    .getBean(EventPublicationRepository.class)
-                    .findIncompletePublications()
-                    .forEach(publication -> accounted.add(((NoLossApplication.Event) publication.getEvent()).id()));
             application.close();
             // In the order in which messages move, so that none is missed on its way.
             accounted.addAll(idsIn("WORK"));
             accounted.addAll(idsIn("DEAD"));
             accounted.addAll(done());
             assertThat(accounted).as("seed %d", seed).containsAll(sent);
+            assertThat(idsIn("DEAD")).as("dead letters").doesNotHaveDuplicates();
+            // The binder's results have no message ids, so they come again with their jobs.
+            assertThat(idsIn("OUT"))
+                    .filteredOn(id -> id.startsWith("result-"))
+                    .as("results")
+                    .doesNotHaveDuplicates();
         } finally {
             nats.close();
             if (application != null) {
@@ -108,7 +122,66 @@ class NoLossTest {
         }
     }
 
-    private void configure(String[] servers, boolean hasDeadLetters) {
+    /** Waits until the queue has only the jobs that may stay, and returns those. */
+    private List<String> awaitIdle() throws Exception {
+        await().ignoreExceptions()
+                .pollInterval(Duration.ofMillis(250))
+                .untilAsserted(() -> assertThat(idsIn("WORK"))
+                        .filteredOn(id -> !mayStay(id))
+                        .as("stuck")
+                        .isEmpty());
+        return idsIn("WORK");
+    }
+
+    /** A flux ends at its first failure, until the application restarts. Without dead letters, a work queue keeps the jobs that have failed. */
+    private boolean mayStay(String id) {
+        return id.startsWith("flux-") || !(hasDeadLetters || harmless.contains(id));
+    }
+
+    /** A restart repeats nothing that is finished, and a job that fails repeats no other. No timeout may run out meanwhile, as that is a fault. */
+    private void assertThatNothingIsRepeatedWithoutAFault(Random random, List<String> unfinished) throws Exception {
+        application.close();
+        Map<String, Integer> before = Map.copyOf(ledger.successes);
+        properties.addAll(Wait.PROPERTIES);
+        start();
+        for (ConsumerInfo consumer : streams.getConsumers("WORK")) {
+            ConsumerConfiguration.Builder patient = ConsumerConfiguration.builder(consumer.getConsumerConfiguration());
+            streams.updateConsumer(
+                    "WORK", patient.ackWait(LIMIT.multipliedBy(2)).build());
+        }
+
+        send(random);
+        send(random);
+        awaitIdle();
+
+        assertThat(done()).as("lost").containsAll(harmless);
+        assertThat(ledger.successes.entrySet())
+                .filteredOn(job -> !unfinished.contains(job.getKey()))
+                .filteredOn(job -> job.getValue() > before.getOrDefault(job.getKey(), 1))
+                .as("repeated")
+                .isEmpty();
+    }
+
+    /** Spring Modulith leaves a failed publication to the application. Only such an event may be stored twice. */
+    private void assertThatResubmittedEventsComplete() throws Exception {
+        Set<String> incomplete = incompleteEvents();
+
+        application.getBean(IncompleteEventPublications.class).resubmitIncompletePublications(any -> true);
+
+        await().untilAsserted(() -> assertThat(incompleteEvents()).as("stuck").isEmpty());
+        assertThat(idsIn("OUT"))
+                .filteredOn(id -> id.startsWith("event ") && !incomplete.contains(id))
+                .as("events")
+                .doesNotHaveDuplicates();
+    }
+
+    private Set<String> incompleteEvents() {
+        return application.getBean(EventPublicationRepository.class).findIncompletePublications().stream()
+                .map(publication -> ((NoLossApplication.Event) publication.getEvent()).id())
+                .collect(Collectors.toSet());
+    }
+
+    private void configure(String[] servers) {
         properties.addAll(List.of(
                 "nats.servers=" + String.join(",", servers),
                 "nats.request-timeout=2s",
@@ -144,6 +217,7 @@ class NoLossTest {
                     .name(stream)
                     .subjects(stream.toLowerCase(Locale.ROOT) + ".>")
                     .replicas(3)
+                    .duplicateWindow(Duration.ofHours(1))
                     .retentionPolicy(stream.equals("WORK") ? RetentionPolicy.WorkQueue : RetentionPolicy.Limits)
                     .build());
         }
@@ -215,13 +289,13 @@ class NoLossTest {
 
     /** What was handled, or whose result is stored. */
     private Set<String> done() throws Exception {
-        Set<String> ids = idsIn("OUT");
+        Set<String> ids = new TreeSet<>(idsIn("OUT"));
         ids.addAll(ledger.handled);
         return ids;
     }
 
-    private Set<String> idsIn(String stream) throws Exception {
-        Set<String> ids = new TreeSet<>();
+    private List<String> idsIn(String stream) throws Exception {
+        List<String> ids = new ArrayList<>();
         try {
             for (long next = 1; ; ) {
                 MessageInfo message = streams.getNextMessage(stream, next, ">");
