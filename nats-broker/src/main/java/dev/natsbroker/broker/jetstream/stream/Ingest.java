@@ -125,6 +125,7 @@ final class Ingest implements Intake {
             long sequence = append(message, isRetained);
             if (sequence > 0) {
                 applyEffects(sequence, message, isRetained);
+                completeRollup(isGrouped);
             }
             return sequence;
         } finally {
@@ -139,6 +140,12 @@ final class Ingest implements Intake {
             store.beginGroup();
         }
         return isGrouped;
+    }
+
+    private void completeRollup(boolean isGrouped) {
+        if (isGrouped) {
+            commit.requireCompleteGroup();
+        }
     }
 
     private void endRollup(boolean isGrouped) {
@@ -255,6 +262,7 @@ final class Ingest implements Intake {
             if (sequence > 0) {
                 marker.lastOfSubject(expired); // subscribers of the republished subject detect gaps by it
                 applyEffects(sequence, marker, isRetained(marker));
+                commit.requireCompleteGroup();
             }
         } finally {
             store.endGroup();
@@ -281,6 +289,7 @@ final class Ingest implements Intake {
         try {
             appendAndNotify(target);
             effects.mirrored(sequence, message);
+            completeRollup(isGrouped);
         } finally {
             endRollup(isGrouped);
         }

@@ -121,6 +121,22 @@ class ReadErrorsTest {
         assertThat(stream.api("STREAM.INFO.S", "")).contains("\"messages\":59");
     }
 
+    /** The recovery discards a message together with its interrupted roll-up. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\r\nNats-Batch-Id: b\r\nNats-Batch-Sequence: 1\r\nNats-Batch-Commit: 1"})
+    void shouldNotAcknowledgeAMessageWhoseRollUpHasFailed(String batch) throws IOException {
+        ColdStream stream = filled(",'allow_rollup_hdrs':true,'allow_atomic':true");
+        failReads(stream);
+
+        assertThat(stream.ask("s.*", "Nats-Rollup: sub" + batch, "sum")).contains("10077");
+        stream.disk.failAllReads(false);
+        stream.pass(10);
+        assertThat(stream.api("STREAM.INFO.S", "")).contains("\"messages\":60", "\"last_seq\":60");
+
+        assertThat(stream.ask("s.*", "Nats-Rollup: sub" + batch, "sum")).contains("\"seq\":61");
+        assertThat(stream.api("STREAM.INFO.S", "")).contains("\"messages\":1,");
+    }
+
     @Test
     void shouldCreateNoConsumerWhoseStartItCannotFind() throws IOException {
         ColdStream stream = filled("");

@@ -134,6 +134,7 @@ final class BatchCommit {
                 return 0;
             }
             ingest.applyEffects(batch.messages, this::showStored);
+            commit.requireCompleteGroup();
         } finally {
             store.endGroup();
         }

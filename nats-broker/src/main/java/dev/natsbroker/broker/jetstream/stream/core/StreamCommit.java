@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.core;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
@@ -270,6 +271,16 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     public ApiError failure() {
         ApiError known = queue.failure();
         return known == null ? FailureText.storeFailed(store.writeError()) : known;
+    }
+
+    /**
+     * Called at the end of a group of changes. A recovery discards a group in which the store has failed, so none of it may be acknowledged,
+     * although a roll-up or a consumer keeps such a failure to itself.
+     */
+    public void requireCompleteGroup() {
+        if (store.hasFailed()) {
+            throw new JetStreamException(failure());
+        }
     }
 
     /** The error for a message that has found no space. */
