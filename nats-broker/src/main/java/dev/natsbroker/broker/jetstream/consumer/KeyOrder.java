@@ -14,9 +14,11 @@ import io.netty.util.collection.LongObjectHashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Limits the unacknowledged messages of each key, and decides which deferred message is delivered next. Everything here is derived from the
  * pending messages and their keys. Owned by the lane.
  *
- * <p>A key is freed only when the ack is durable. Otherwise a crash could bring a message back after its successor was delivered.
+ * <p>A key is freed only when the ack is durable. Otherwise a crash could bring a message back after its successor was delivered. Likewise a
+ * redriven message is delivered only when it is durably taken. Otherwise its ack could be confirmed after a crash, and the redrive bring it again.
  */
 final class KeyOrder {
     /** Up to this many keys stay in the table while idle, which spares their next message an insertion and a removal. */
@@ -80,6 +83,10 @@ final class KeyOrder {
     private final List<Node> nodes = new ArrayList<>();
     private final DueTimes ready = new DueTimes();
     private final StoredMessage stored = new StoredMessage();
+    /** The redriven messages that are not durably taken yet, and those of them that are not even logged. */
+    private final Set<Long> undurableRedriven = new HashSet<>();
+
+    private final List<Long> unloggedRedriven = new ArrayList<>();
     private KeyRule[] rules = {};
     private @Nullable Settings derivedBy;
     private boolean isByHeader;
@@ -177,6 +184,13 @@ final class KeyOrder {
             keys.put(key.hash, key);
         }
         settled.forEach(key -> key.active++);
+    }
+
+    /** Queues a message that a redrive has just brought back. */
+    void enqueueRedriven(int entry) {
+        undurableRedriven.add(pending.sequence(entry));
+        unloggedRedriven.add(pending.sequence(entry));
+        enqueueIfWanted(entry);
     }
 
     /** Queues a deferred message, or drops it if the consumer's filter no longer matches it. */
@@ -281,7 +295,7 @@ final class KeyOrder {
                     && pending.isDeferred(entry)
                     && !nodeOf(entry).isLinked()
                     && !context.withheld.isWaiting(pending.sequence(entry))) {
-                return entry;
+                return undurableRedriven.isEmpty() || !undurableRedriven.contains(pending.sequence(entry)) ? entry : NONE;
             }
         }
         return NONE;
@@ -308,6 +322,14 @@ final class KeyOrder {
         if (count > 0) {
             unlogged = 0;
             context.whenDurable(() -> free(count));
+        }
+        if (!unloggedRedriven.isEmpty()) {
+            List<Long> taken = List.copyOf(unloggedRedriven);
+            unloggedRedriven.clear();
+            context.whenDurable(() -> {
+                taken.forEach(undurableRedriven::remove);
+                onFreed.run();
+            });
         }
     }
 

@@ -122,7 +122,7 @@ final class RedriveIntake {
         }
         int entry = context.state.defer(sequence);
         context.state.extended().keep(message);
-        order.enqueueIfWanted(entry);
+        order.enqueueRedriven(entry);
         return RedriveOutcome.TAKEN;
     }
 
