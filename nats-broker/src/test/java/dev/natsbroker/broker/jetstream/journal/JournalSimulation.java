@@ -19,9 +19,13 @@ import java.util.TreeMap;
  *
  * <p>What must hold of each lane: what survives is a prefix of what was appended, no shorter than what was confirmed. If the disk was full,
  * it holds of each asset: a checkpoint may have taken the place of the journal, and the power may have been lost in the middle of it.
+ * Nothing survives twice. In the last round the faults end, and each lane that has not failed confirms everything without being closed.
  */
 final class JournalSimulation {
     private static final int ASSETS = 4;
+
+    /** The lanes have no clock, so the bound on their progress is how often their timers fire. */
+    private static final int TIMER_ROUNDS = 5;
 
     private record Appended(long asset, long number, long position) {}
 
@@ -85,6 +89,46 @@ final class JournalSimulation {
             disk.capacity(Long.MAX_VALUE);
             disk = disk.crash();
             check(closed);
+        }
+        start();
+        work();
+        requireProgress();
+        noteConfirmed();
+        disk = disk.crash();
+        check(false);
+    }
+
+    private void requireProgress() {
+        disk.capacity(Long.MAX_VALUE);
+        disk.failForce(0);
+        moveAll(); // a lane learns of a sync that has failed
+        List<LaneState> sound =
+                lanes.stream().filter(state -> state.lane.failure == null).toList();
+        append();
+        sound.forEach(state -> state.journal.commit());
+        moveAll();
+        for (int round = 0; round < TIMER_ROUNDS; round++) {
+            lanes.forEach(state -> state.lane.fireTimers());
+            moveAll();
+        }
+        for (LaneState state : sound) {
+            Journal journal = state.journal;
+            if (journal.forcedPosition() < journal.position() || journal.isOverloaded()) {
+                throw new AssertionError(
+                        "Stuck: synced up to " + journal.forcedPosition() + " of " + journal.position() + ", "
+                                + journal.figures(),
+                        state.lane.failure);
+            }
+        }
+    }
+
+    private void moveAll() {
+        boolean busy = true;
+        while (busy) {
+            busy = sync.run();
+            for (LaneState state : lanes) {
+                busy |= state.lane.run();
+            }
         }
     }
 
@@ -227,13 +271,7 @@ final class JournalSimulation {
         for (LaneState state : lanes) {
             state.journal.close(() -> open.remove(state));
         }
-        boolean busy = true;
-        while (busy) {
-            busy = sync.run();
-            for (LaneState state : lanes) {
-                busy |= state.lane.run();
-            }
-        }
+        moveAll();
         if (!open.isEmpty()) {
             throw new AssertionError(open.size() + " lanes do not close");
         }

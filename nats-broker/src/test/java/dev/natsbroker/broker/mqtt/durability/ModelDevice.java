@@ -44,6 +44,12 @@ final class ModelDevice {
     /** What the server must still send, or send again on the next connection. */
     private final Set<ModelMessage> owed = new LinkedHashSet<>();
 
+    /** What has arrived on this connection. Only a new connection is a cause to send a message again. */
+    private final Set<ModelMessage> ofConnection = new HashSet<>();
+
+    /** What must not come again, because the server has removed it. */
+    private final Set<ModelMessage> completed = new HashSet<>();
+
     private final Map<ModelMessage, Integer> packetIds = new HashMap<>();
     private final Map<String, Integer> lastNumbers = new HashMap<>();
     private final Map<Integer, ModelMessage> unreleased = new HashMap<>();
@@ -69,6 +75,7 @@ final class ModelDevice {
         client = server.connect(version, kept(id).with(TestProperty.RECEIVE_MAXIMUM, window), hasSession);
         hasSession = true;
         responses.clear();
+        ofConnection.clear();
         outgoing.forEach((packetId, sent) -> {
             if (sent.acknowledged) {
                 client().send(PUBREL, packetId);
@@ -154,6 +161,12 @@ final class ModelDevice {
         }
     }
 
+    /** The server holds no message any more. */
+    void expectNoEarlierMessage() {
+        finish();
+        completed.addAll(allowed);
+    }
+
     private void readPacket() {
         TestPacket packet = client().next();
         history.accept("gets " + packet);
@@ -179,6 +192,10 @@ final class ModelDevice {
     private void onPublish(TestPacket packet, ModelMessage received) {
         assertThat(allowed.contains(received)).as("subscribed to %s", received).isTrue();
         assertThat(packet.qos()).as("QoS of %s", received).isEqualTo(received.qos);
+        assertThat(completed).as("completed messages").doesNotContain(received);
+        assertThat(ofConnection.add(received) || received.repeated)
+                .as("%s is new on this connection", received)
+                .isTrue();
         Integer earlierId = packetIds.put(received, packet.id());
         if (earlierId == null) {
             requireOrder(received);

@@ -32,20 +32,29 @@ final class SessionModel {
                 .toList();
     }
 
-    /** Runs rounds of random steps, each followed by {@code fault}, which returns its name; then requires that everything arrives. */
+    /**
+     * Runs rounds of random steps, each followed by {@code fault}, which returns its name; then requires that everything arrives.
+     * That is required again after a round without {@code fault}, because a restart would set in motion what is stuck.
+     */
     void run(int rounds, int steps, Supplier<String> fault) {
         try {
             devices.forEach(this::toggleSubscription);
             for (int round = 0; round < rounds; round++) {
-                for (int i = 0; i < steps; i++) {
-                    step(connected(any(devices)));
-                }
+                takeSteps(steps);
                 history.add(fault.get());
                 devices.forEach(ModelDevice::drop);
             }
             finish();
+            takeSteps(steps);
+            finish();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(String.join("\n", history) + "\n" + devices + "\n" + e.getMessage(), e);
+        }
+    }
+
+    private void takeSteps(int steps) {
+        for (int i = 0; i < steps; i++) {
+            step(connected(any(devices)));
         }
     }
 
@@ -78,6 +87,7 @@ final class SessionModel {
                     devices.forEach(ModelDevice::finish);
                     return server.messages("$MQTT_msgs") == 0;
                 });
+        devices.forEach(ModelDevice::expectNoEarlierMessage);
     }
 
     private ModelDevice connected(ModelDevice device) {
