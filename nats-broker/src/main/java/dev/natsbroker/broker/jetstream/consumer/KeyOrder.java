@@ -295,7 +295,9 @@ final class KeyOrder {
                     && pending.isDeferred(entry)
                     && !nodeOf(entry).isLinked()
                     && !context.withheld.isWaiting(pending.sequence(entry))) {
-                return undurableRedriven.isEmpty() || !undurableRedriven.contains(pending.sequence(entry)) ? entry : NONE;
+                return undurableRedriven.isEmpty() || !undurableRedriven.contains(pending.sequence(entry))
+                        ? entry
+                        : NONE;
             }
         }
         return NONE;

@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,7 +31,9 @@ import tools.jackson.databind.JsonNode;
  *   <li>Every acknowledged message is in its stream, handled, a dead letter, or was removed by a limit that applied to it.
  *   <li>One that has failed is handled or a dead letter, whatever the limits. A dead letter is stored once.
  *   <li>A message has one sequence and keeps its id, and the messages of a key first arrive in order.
- *   <li>A redrive that was confirmed runs to its end; in the end all dead letters are handled and removed.
+ *   <li>No message comes again without a {@linkplain DeliveryCheck cause}, or more often than it was a dead letter.
+ *   <li>After the faults, the source, the consumers and a confirmed redrive finish in time, unless the dead letters have no room.
+ *   <li>In the end all dead letters are handled and removed.
  * </ul>
  */
 public final class AllFeaturesModel {
@@ -40,6 +43,10 @@ public final class AllFeaturesModel {
     private static final int SIZE_MAX = 260;
 
     private static final String REDRIVE = "$BROKER.API.REDRIVE.";
+    private static final String WORKER = "jobs.c";
+    private static final String BYSTANDER = "jobs.bystander";
+    private static final String WATCHER = "dead.watcher";
+    private static final Duration DEFAULT_ACK_WAIT = Duration.ofSeconds(30);
 
     private static final class Job {
         final int number;
@@ -48,6 +55,12 @@ public final class AllFeaturesModel {
         boolean wasDelivered;
         boolean hasFailed;
         boolean isHandled;
+
+        /** The sequences of its dead letters that the client has seen. */
+        final Set<Long> letters = new HashSet<>();
+
+        /** Its deliveries that only a redrive explains. */
+        final List<String> repeats = new ArrayList<>();
 
         /** In {@code jobs}; 0 while unknown. */
         long sequence;
@@ -77,6 +90,8 @@ public final class AllFeaturesModel {
     private final Map<String, Long> latestOfKey = new HashMap<>();
     private final Map<String, Long> letterOfId = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<String, DeliveryCheck> deliveryChecks = new HashMap<>();
+    private int redrivesAsked;
     private boolean wasRedriveConfirmed;
     private boolean isFixed;
 
@@ -92,9 +107,9 @@ public final class AllFeaturesModel {
         try {
             create();
             servers.withFaults(300, List.of("jobs", "dead"), this::act);
+            drain(this::isDeadFull);
             servers.insist("$JS.API.STREAM.UPDATE.dead", DrawnFeatures.dead(replicas, 0));
-            awaitEndOfRedrive();
-            drain();
+            drain(() -> false);
             auditPlaces();
             isFixed = true;
             redriveAll();
@@ -110,6 +125,7 @@ public final class AllFeaturesModel {
                 "$JS.API.STREAM.CREATE.far", "{'name':'far','subjects':['far.*'],'num_replicas':" + replicas + "}");
         servers.insist("$JS.API.STREAM.CREATE.jobs", features.jobs(replicas));
         servers.insist("$JS.API.CONSUMER.CREATE.jobs.c", features.consumer());
+        deliveryChecks.put(WORKER, servers.deliveryCheck(DrawnFeatures.ACK_WAIT));
         createReader("dead", "watcher");
         if (features.hasBystander()) {
             createReader("jobs", "bystander");
@@ -120,6 +136,7 @@ public final class AllFeaturesModel {
         servers.insist(
                 "$JS.API.CONSUMER.CREATE." + stream + '.' + name,
                 "{'stream_name':'" + stream + "','config':{'durable_name':'" + name + "','ack_policy':'explicit'}}");
+        deliveryChecks.put(stream + '.' + name, servers.deliveryCheck(DEFAULT_ACK_WAIT));
     }
 
     private void act() {
@@ -183,6 +200,7 @@ public final class AllFeaturesModel {
     }
 
     private void startRedrive() {
+        redrivesAsked++;
         servers.ask(
                 REDRIVE + "START.dead",
                 "{'rate':" + 5 * random.nextInt(3) + "}",
@@ -190,10 +208,10 @@ public final class AllFeaturesModel {
     }
 
     private void work() {
-        pull("jobs.c", this::delivered);
-        pull("dead.watcher", this::sawLetter);
+        pull(WORKER, this::delivered);
+        pull(WATCHER, this::sawLetter);
         if (features.hasBystander()) {
-            pull("jobs.bystander", this::sawAsBystander);
+            pull(BYSTANDER, this::sawAsBystander);
         }
         for (int left = reactions.size(); left > 0; left--) {
             reactions.remove().run();
@@ -209,15 +227,33 @@ public final class AllFeaturesModel {
     }
 
     private void pull(String consumer, BiConsumer<Job, FaultyServers.Answer> receiver) {
+        DeliveryCheck.Moment asked = checkOf(consumer).now();
         servers.ask("$JS.API.CONSUMER.MSG.NEXT." + consumer, "{'batch':3,'expires':200000000}", answer -> {
             if (!answer.payload().isEmpty()) {
-                receiver.accept(jobs.get(Integer.parseInt(answer.payload())), answer);
+                Job job = jobs.get(Integer.parseInt(answer.payload()));
+                List<String> repeats = consumer.equals(WORKER) ? job.repeats : violations;
+                checkOf(consumer).delivered(sequenceOf(answer), asked, repeat -> repeats.add(consumer + ": " + repeat));
+                receiver.accept(job, answer);
+            }
+        });
+    }
+
+    private DeliveryCheck checkOf(String consumer) {
+        return Objects.requireNonNull(deliveryChecks.get(consumer));
+    }
+
+    /** Sends an ack or a termination. */
+    private void finish(String consumer, String ack, String body, Runnable whenConfirmed) {
+        servers.ask(ack, body, answer -> {
+            if (answer.headers().isEmpty()) {
+                checkOf(consumer).confirmed(DeliveryCheck.sequenceOf(ack));
+                whenConfirmed.run();
             }
         });
     }
 
     private static long sequenceOf(FaultyServers.Answer delivery) {
-        return Long.parseLong(delivery.reply().split("\\.")[5]);
+        return DeliveryCheck.sequenceOf(delivery.reply());
     }
 
     private void delivered(Job job, FaultyServers.Answer delivery) {
@@ -241,16 +277,17 @@ public final class AllFeaturesModel {
 
     private void sawAsBystander(Job job, FaultyServers.Answer delivery) {
         place(job, sequenceOf(delivery));
-        reactions.add(() -> servers.ask(delivery.reply(), "+ACK", answer -> {}));
+        reactions.add(() -> finish(BYSTANDER, delivery.reply(), "+ACK", () -> {}));
     }
 
     private void sawLetter(Job job, FaultyServers.Answer delivery) {
         job.hasFailed = true;
         noteLetter(new Stored(sequenceOf(delivery), job, delivery.headers()));
-        reactions.add(() -> servers.ask(delivery.reply(), "+ACK", answer -> {}));
+        reactions.add(() -> finish(WATCHER, delivery.reply(), "+ACK", () -> {}));
     }
 
     private void noteLetter(Stored letter) {
+        letter.job.letters.add(letter.sequence);
         String id = headerOf(letter.headers, "Nats-Msg-Id");
         long first = letterOfId.computeIfAbsent(id, any -> letter.sequence);
         if (first != letter.sequence && !id.startsWith("dead-letter.")) {
@@ -267,21 +304,14 @@ public final class AllFeaturesModel {
         Job job = delivery.job;
         if (isFixed || job.number % 3 > 0 || job.hasFailed && random.nextInt(3) == 0) {
             job.isHandled = true;
-            servers.ask(delivery.ack, "+ACK", answer -> {
-                if (answer.headers().isEmpty()) {
-                    passed(job);
-                }
-            });
+            finish(WORKER, delivery.ack, "+ACK", () -> passed(job));
         } else if (random.nextBoolean()) {
+            checkOf(WORKER).naked(job.sequence);
             servers.ask(delivery.ack, "-NAK", answer -> {});
         } else if (features.hasClientLetters() && random.nextBoolean()) {
             writeLetter(delivery);
         } else {
-            servers.ask(delivery.ack, "+TERM", answer -> {
-                if (answer.headers().isEmpty()) {
-                    reactions.add(() -> checkFailure(job));
-                }
-            });
+            finish(WORKER, delivery.ack, "+TERM", () -> reactions.add(() -> checkFailure(job)));
         }
     }
 
@@ -305,55 +335,64 @@ public final class AllFeaturesModel {
         servers.ask("dead.c", headers, "" + job.number, stored -> {
             if (stored.isSuccess()) {
                 job.hasFailed = true;
-                reactions.add(() -> servers.ask(
-                        delivery.ack, "+TERM {'dead_letter':false,'message':'dead letter: own'}", any -> {}));
+                reactions.add(() -> finish(
+                        WORKER, delivery.ack, "+TERM {'dead_letter':false,'message':'dead letter: own'}", () -> {}));
             }
         });
-    }
-
-    private void workUntil(String what, Supplier<JsonNode> state, Predicate<JsonNode> isReached) {
-        JsonNode now = state.get();
-        for (int round = 0; !isReached.test(now); round++) {
-            assertThat(round).as("rounds until %s, with %s", what, now).isLessThan(2_000);
-            work();
-            servers.run(Duration.ofMillis(50));
-            now = state.get();
-        }
-    }
-
-    private void awaitEndOfRedrive() {
-        if (wasRedriveConfirmed) {
-            workUntil(
-                    "the redrive ends",
-                    this::redriveStatus,
-                    status -> !status.path("state").asString().equals("running"));
-        }
     }
 
     private JsonNode redriveStatus() {
         return servers.insist(REDRIVE + "STATUS.dead", "");
     }
 
-    private void drain() {
+    /** Failed messages then wait in their consumer, and hold up others, until an operator makes room. */
+    private boolean isDeadFull() {
+        return features.deadMax() > 0 && infoOf("dead").at("/state/messages").asInt() >= features.deadMax();
+    }
+
+    /** Works until all is done. The worker's consumer and the redrive need not finish while {@code isHeldUp}. */
+    private void drain(BooleanSupplier isHeldUp) {
+        Duration bound = features.hasSource() ? Deadline.WITH_COPIES : Deadline.USUAL;
+        Deadline deadline = new Deadline(bound, servers::nanoTime, () -> {
+            work();
+            servers.run(Duration.ofMillis(50));
+        });
+        if (wasRedriveConfirmed) {
+            deadline.await(
+                    () -> "the end of the redrive: " + redriveStatus(),
+                    () -> !redriveStatus().path("state").asString().equals("running") || isHeldUp.getAsBoolean());
+        }
         if (features.hasSource()) {
             long last = infoOf("far").at("/state/last_seq").asLong();
-            workUntil(
-                    "the source has caught up",
-                    () -> infoOf("jobs").at("/sources/0"),
-                    source -> last == 0 || source.path("seq").asLong(0) >= last);
+            deadline.await(
+                    () -> "the source: " + infoOf("jobs").at("/sources/0"),
+                    () -> infoOf("jobs").at("/sources/0/seq").asLong(0) >= last);
         }
-        workUntil(
-                "the consumer is idle",
-                () -> servers.insist("$JS.API.CONSUMER.INFO.jobs.c", ""),
-                info -> info.path("num_pending").asInt()
-                                + info.path("num_ack_pending").asInt()
-                        == 0);
+        awaitIdle(deadline, WORKER, isHeldUp);
         if (wasRedriveConfirmed) {
-            workUntil(
-                    "dead letters are removed",
-                    this::redriveStatus,
-                    status -> status.path("unacknowledged").asInt() == 0);
+            deadline.await(
+                    () -> "the removal of dead letters: " + redriveStatus(),
+                    () -> redriveStatus().path("unacknowledged").asInt() == 0 || isHeldUp.getAsBoolean());
         }
+        for (String reader : features.hasBystander() ? List.of(WATCHER, BYSTANDER) : List.of(WATCHER)) {
+            deadline.await(
+                    () -> "the deliveries of " + consumerInfo(reader),
+                    () -> consumerInfo(reader).path("num_pending").asInt() == 0);
+        }
+    }
+
+    private void awaitIdle(Deadline deadline, String consumer, BooleanSupplier isHeldUp) {
+        deadline.await(() -> "an idle consumer: " + consumerInfo(consumer), () -> {
+            JsonNode info = consumerInfo(consumer);
+            return info.path("num_pending").asInt()
+                                    + info.path("num_ack_pending").asInt()
+                            == 0
+                    || isHeldUp.getAsBoolean();
+        });
+    }
+
+    private JsonNode consumerInfo(String consumer) {
+        return servers.insist("$JS.API.CONSUMER.INFO." + consumer, "");
     }
 
     /** A client's dead letter has no receipt if its termination was lost. */
@@ -362,8 +401,7 @@ public final class AllFeaturesModel {
         reactions.clear();
         servers.insist(REDRIVE + "START.dead", features.hasClientLetters() ? "{'unverified':'>'}" : "");
         wasRedriveConfirmed = true;
-        awaitEndOfRedrive();
-        drain();
+        drain(() -> false);
         assertThat(contentOf("dead"))
                 .as("dead letters after %s", redriveStatus())
                 .isEmpty();
@@ -409,6 +447,22 @@ public final class AllFeaturesModel {
             }
         }
         assertThat(violations).isEmpty();
+        auditRepeats();
+    }
+
+    /** Each dead letter explains one delivery. A redrive may have removed some before the client saw whose they were. */
+    private void auditRepeats() {
+        long unseenLetters = infoOf("dead").at("/state/last_seq").asLong()
+                - jobs.stream().mapToInt(job -> job.letters.size()).sum();
+        assertThat(jobs.stream().flatMap(job -> job.repeats.stream().skip(redrivesOf(job))))
+                .as("deliveries that no redrive explains")
+                .hasSizeLessThanOrEqualTo((int) unseenLetters);
+    }
+
+    /** A dead letter stays for the next redrive if its message fails again, and the newer one finds no room or is a client's. */
+    private int redrivesOf(Job job) {
+        boolean mayStay = features.deadMax() > 0 || features.hasClientLetters();
+        return job.letters.size() + (mayStay && !job.letters.isEmpty() ? redrivesAsked : 0);
     }
 
     /** Counts every message that may have been stored after it. */

@@ -9,6 +9,7 @@ final class ClientRequest {
     final StreamModel stream;
     final @Nullable ConsumerModel consumer;
     final Consumer<String> onSuccess;
+    Consumer<String> onAnyAnswer = answer -> {};
     private int streamIndex = -1;
     private int consumerIndex = -1;
 

@@ -2,9 +2,11 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.engine.StreamModel.Phase;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What the client does with consumers, and what it gets from them. */
@@ -59,7 +61,7 @@ final class ConsumerActions {
         if (known != null && known.phase != Phase.GONE) {
             return;
         }
-        ConsumerModel consumer = new ConsumerModel(name);
+        ConsumerModel consumer = new ConsumerModel(name, client.clock::nanoTime);
         stream.consumers.put(name, consumer);
         client.ask(
                 new ClientRequest("consumer", stream, consumer, answer -> consumer.phase = Phase.THERE),
@@ -82,7 +84,7 @@ final class ConsumerActions {
         return "{\"stream_name\":\"" + stream.name + "\",\"config\":{\"durable_name\":\"" + name + "\",\"name\":\""
                 + name + "\",\"ack_policy\":\"" + policy + "\",\"max_deliver\":"
                 + (random.nextInt(3) == 0 ? 2 : -1) + ",\"max_ack_pending\":" + (2 + random.nextInt(40))
-                + ",\"ack_wait\":30000000000" + filter + "}}";
+                + ",\"ack_wait\":" + ConsumerModel.ACK_WAIT.toNanos() + filter + "}}";
     }
 
     void change() {
@@ -104,6 +106,7 @@ final class ConsumerActions {
                     config.filterSubject().isEmpty() ? "" : ",\"filter_subject\":\"" + config.filterSubject() + "\"";
             if (config.isPush()) { // to another subject
                 filter += push(config.flowControl());
+                consumer.interrupt();
             }
             client.ask(
                     new ClientRequest("update consumer", stream, consumer, answer -> {}),
@@ -139,11 +142,45 @@ final class ConsumerActions {
         String subject = consumer.unacknowledged.remove(random.nextInt(consumer.unacknowledged.size()));
         String form = ACKS[Math.max(0, random.nextInt(10) - 4)];
         boolean unanswered = consumer.last().config().ackPolicy() == AckPolicy.NONE;
-        if (unanswered || random.nextInt(3) == 0) {
+        acknowledge(stream, consumer, subject, form, unanswered || random.nextInt(3) == 0);
+    }
+
+    private void acknowledge(
+            StreamModel stream, ConsumerModel consumer, String subject, String form, boolean isUnanswered) {
+        long sequence = DeliveryCheck.sequenceOf(subject);
+        boolean isFinal = !form.startsWith("-NAK") && !form.equals("+WPI");
+        if (isFinal) {
+            consumer.acknowledges(sequence);
+        } else if (form.startsWith("-NAK")) {
+            consumer.deliveries.naked(sequence);
+        }
+        if (isUnanswered) {
             client.story.add("ack " + subject + " " + form);
             client.publish(subject, null, "", form);
         } else {
-            client.ask(new ClientRequest("ack", stream, consumer, answer -> {}), subject, "", form);
+            Consumer<String> onAnswer = isFinal ? answer -> consumer.deliveries.confirmed(sequence) : answer -> {};
+            client.ask(new ClientRequest("ack", stream, consumer, onAnswer), subject, "", form);
+        }
+    }
+
+    /** Acknowledges all that the consumers of a stream have delivered, and asks for more. */
+    void finishDeliveries(StreamModel stream) {
+        for (ConsumerModel consumer : stream.consumers.values()) {
+            if (consumer.phase == Phase.THERE) {
+                ConsumerConfig config = consumer.last().config();
+                List<String> delivered = List.copyOf(consumer.unacknowledged);
+                consumer.unacknowledged.clear();
+                delivered.forEach(
+                        ack -> acknowledge(stream, consumer, ack, "+ACK", config.ackPolicy() == AckPolicy.NONE));
+                if (!config.isPush()
+                        && !consumer.owed(stream.last(), Long.MAX_VALUE).isEmpty()) {
+                    client.publish(
+                            "$JS.API.CONSUMER.MSG.NEXT." + stream.name + "." + consumer.name,
+                            "_R.f" + client.count(),
+                            "",
+                            "{\"batch\":50,\"no_wait\":true}");
+                }
+            }
         }
     }
 }

@@ -32,9 +32,9 @@ public final class CrashingServer implements FaultyServers {
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private final Map<String, Consumer<Answer>> inboxes = new HashMap<>();
-    private final Map<String, Consumer<Answer>> deliveries = new HashMap<>();
     private final EngineLife.Shape shape;
     private EngineLife server;
+    private int crashes;
 
     public CrashingServer(long seed, boolean isEncrypted) throws IOException {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -57,9 +57,7 @@ public final class CrashingServer implements FaultyServers {
 
     private void hear(EngineLife.Heard heard) {
         String reply = Objects.requireNonNullElse(heard.reply(), "");
-        Consumer<Answer> receiver =
-                reply.startsWith("$JS.ACK.") ? deliveries.get(reply.split("\\.")[3]) : inboxes.get(heard.subject());
-        Objects.requireNonNull(receiver).accept(new Answer(reply, heard.headers(), heard.payload()));
+        Objects.requireNonNull(inboxes.get(heard.inbox())).accept(new Answer(reply, heard.headers(), heard.payload()));
     }
 
     @Override
@@ -75,6 +73,7 @@ public final class CrashingServer implements FaultyServers {
             if (random.nextInt(10) == 0) {
                 SimulatedDisk left = server.disk.image(random.nextBoolean());
                 server.close();
+                crashes++;
                 clock.advance(Duration.ofSeconds(random.nextInt(5) == 0 ? 3 : 0));
                 server = start(left);
             }
@@ -89,9 +88,6 @@ public final class CrashingServer implements FaultyServers {
     @Override
     public void publish(String subject, String inbox, List<String> headers, String body, Consumer<Answer> answers) {
         inboxes.put(inbox, answers);
-        if (subject.contains(".NEXT.")) { // a delivery shows the subject of its message, not the inbox
-            deliveries.put(subject.substring(subject.lastIndexOf('.') + 1), answers);
-        }
         String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
         server.publish(subject, inbox, block, body.replace('\'', '"'));
     }
@@ -101,6 +97,16 @@ public final class CrashingServer implements FaultyServers {
         server.settle();
         clock.advance(time);
         server.settle();
+    }
+
+    @Override
+    public long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    @Override
+    public long faults() {
+        return crashes;
     }
 
     JetStreamAccount account() {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
@@ -23,6 +24,7 @@ record DrawnFeatures(
         int deadMax,
         boolean hasClientLetters) {
     static final int MAX_DELIVER = 3;
+    static final Duration ACK_WAIT = Duration.ofSeconds(1);
 
     static DrawnFeatures draw(Random random) {
         boolean discardsNew = random.nextInt(4) == 0;
@@ -68,8 +70,8 @@ record DrawnFeatures(
     }
 
     String consumer() {
-        return "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000,'max_deliver':%d,"
-                        .formatted(MAX_DELIVER)
+        return "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':%d,'max_deliver':%d,"
+                        .formatted(ACK_WAIT.toNanos(), MAX_DELIVER)
                 + "'max_ack_pending':%d,'metadata':{'broker.dead_letter':'dead.c'}%s}}"
                         .formatted(
                                 maxAckPending,

@@ -104,6 +104,8 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
                 if (!life.hasEnded()
                         || !model.isReopenedAs(entry.stream())) { // the crash may have cut the recovery short
                     model.look(entry, entry.stream());
+                } else {
+                    facts.seen(StreamSnapshot.of(entry.stream()), 0); // its copies are still looked at
                 }
             }
         }
@@ -126,6 +128,9 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
             return;
         }
         ClientRequest request = requests.remove(message.subject());
+        if (request != null) {
+            request.onAnyAnswer.accept(message.payload());
+        }
         if (request == null || message.payload().contains("\"error\"")) {
             story.add("  refused or unknown: " + message);
             return;
@@ -149,6 +154,28 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
         streams.values().stream()
                 .filter(each -> each.phase == Phase.THERE && each.kind.copies())
                 .forEach(each -> each.requireCopies(streams));
+    }
+
+    /** What {@link #requireEverything} would object to now; empty if nothing. */
+    String problemOfLateWork() {
+        try {
+            requireEverything();
+            return "";
+        } catch (AssertionError e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /** See {@link ConsumerActions#finishDeliveries}. */
+    void finishDeliveries() {
+        streams.values().stream().filter(each -> each.phase == Phase.THERE).forEach(onConsumers::finishDeliveries);
+        complete();
+    }
+
+    /** See {@link MessageActions#publishOne}. */
+    void publishOne(StreamModel stream, Consumer<String> answers) {
+        onMessages.publishOne(stream, answers);
+        complete();
     }
 
     private static long nanos(Instant time) {
@@ -175,6 +202,10 @@ final class EngineClient implements Consumer<EngineLife.Heard> {
             case 13 -> clock.advance(Duration.ofMillis(random.nextInt(any(List.of(200, 200, 3_000, 40_000)))));
             default -> onMessages.publish();
         }
+        complete();
+    }
+
+    private void complete() {
         moveLanes();
         requests.values().forEach(ClientRequest::done);
     }

@@ -68,8 +68,8 @@ final class EngineLife implements AutoCloseable {
     static final String ACCOUNT = "A";
     static final Path STORE = Path.of("/data").toAbsolutePath();
 
-    /** What a client hears. */
-    record Heard(String subject, @Nullable String reply, String headers, String payload) {}
+    /** What a client hears. A delivery shows the subject of its message, not the {@code inbox} to which it was sent. */
+    record Heard(String inbox, String subject, @Nullable String reply, String headers, String payload) {}
 
     /** What stays the same in all lives of a history, or changes between them. */
     record Shape(int lanes, boolean syncAlways, JournalOptions journal, FileStoreOptions files, boolean isEncrypted) {
@@ -219,6 +219,7 @@ final class EngineLife implements AutoCloseable {
         byte[] bytes = message.buffer();
         int body = message.bodyOffset();
         Heard heard = new Heard(
+                text(message.subjectBuffer(), message.subjectOffset(), message.subjectLength()),
                 text(message.shownBuffer(), message.shownOffset(), message.shownLength()),
                 message.hasReply() ? text(bytes, message.replyOffset(), message.replyLength()) : null,
                 text(bytes, body, message.headersLength()),

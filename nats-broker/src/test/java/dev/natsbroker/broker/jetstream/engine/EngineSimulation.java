@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /**
  * One random history of a server with JetStream: some lives, each of which ends with a loss of power, a kill or a stop, at a random
  * operation of the disk; devices that are full or fail; clocks that are set. After each start everything that clients were told is compared with what is
- * there.
+ * there. The last life may have faults but no crash, and then has to get on by itself: see {@link EngineProgress}.
  */
 final class EngineSimulation {
     private static final int LIVES = 4;
@@ -27,6 +27,7 @@ final class EngineSimulation {
     private static final int REST_SECONDS = 140;
 
     private static final int STEPS_ON_OTHER_LOGS = 150;
+    private static final int STEPS_OF_LAST_LIFE = 100;
 
     private final Random random;
     private final ManualClock clock = new ManualClock(TrueTime.START);
@@ -95,7 +96,36 @@ final class EngineSimulation {
             compare(server);
             client.begin(server);
             waitForEverything(server);
+            if (hasReadErrors || random.nextInt(3) == 0) { // it takes as long as the lives before
+                liveOn(server);
+            }
         }
+    }
+
+    private void liveOn(EngineLife server) {
+        client.story.add("-- the last faults");
+        faulty = random.nextInt(3) == 0;
+        if (faulty) {
+            disk.failForce(1 + random.nextInt(60));
+        }
+        for (int i = 0; i < STEPS_OF_LAST_LIFE; i++) {
+            step(server);
+        }
+        checkProgress(server);
+    }
+
+    private void checkProgress(EngineLife server) {
+        client.story.add("-- the faults end");
+        disk.failForce(0);
+        disk.failAllReads(false);
+        disk.capacity(Long.MAX_VALUE);
+        new EngineProgress(client, server, () -> {
+                    settle(server);
+                    clock.advance(Duration.ofSeconds(1));
+                    settle(server);
+                })
+                .check();
+        check(server);
     }
 
     /** One life without a crash, in which the streams write to other logs than the journals. */
@@ -108,7 +138,7 @@ final class EngineSimulation {
             }
             disk.capacity(Long.MAX_VALUE);
             comeToRest(server);
-            check(server);
+            checkProgress(server);
         }
     }
 
@@ -281,7 +311,8 @@ final class EngineSimulation {
                                 line.contains("failure to read") && line.matches("(?s).*(unreadable|lost).*"))) {
             throw new AssertionError("A failed read counts as a loss: " + server.troubles);
         }
-        if (!server.troubles.isEmpty() && !faulty) {
+        // A lane catches and logs what the models object to while they look at it.
+        if (server.troubles.stream().anyMatch(line -> !faulty || line.contains("AssertionError"))) {
             throw new AssertionError("The server complains: " + server.troubles);
         }
     }

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 /** What the client, the models of streams and the device share. */
 final class Facts {
-    /** What may be in streams: subject and payload of what was published. */
-    final Set<String> published = new HashSet<>();
+    /** What may be in streams: subject and payload of what was published, and how often. */
+    final Map<String, Integer> published = new HashMap<>();
 
     /** Whether the device was full at some time of the present life: what comes by itself may be missing. */
     boolean wasFull;
@@ -26,6 +26,10 @@ final class Facts {
 
     private final Map<String, Set<String>> stored = new HashMap<>();
     private final Map<String, Set<Instant>> created = new HashMap<>();
+
+    void published(String text) {
+        published.merge(text, 1, Integer::sum);
+    }
 
     /** A stream was seen with these messages, after those it was seen with before. */
     void seen(StreamSnapshot stream, long from) {

@@ -71,7 +71,7 @@ final class FastBatchActions {
         String payload = "p" + client.count() + "x".repeat(random.nextInt(100));
         String text = subject + '|' + payload;
         texts.add(operation == 3 ? null : text);
-        client.facts.published.add(text);
+        client.facts.published(text);
         String reply =
                 PREFIX + id + ".3." + (leavesGaps ? "ok" : "fail") + '.' + texts.size() + '.' + operation + ".$FI";
         client.story.add(reply + " fast " + subject + ' ' + payload);

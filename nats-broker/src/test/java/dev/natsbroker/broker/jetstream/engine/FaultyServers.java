@@ -68,8 +68,19 @@ public interface FaultyServers {
     /** Lets them work for a while. */
     void run(Duration time);
 
+    /** Their virtual time. */
+    long nanoTime();
+
+    /** Changes with each fault that may bring back the deliveries in flight. */
+    long faults();
+
     /** Runs {@code action} again and again while faults happen, also to the named streams; then heals the servers. */
     void withFaults(int steps, List<String> streams, Runnable action);
+
+    /** For a consumer with this ack wait. */
+    default DeliveryCheck deliveryCheck(Duration ackWait) {
+        return new DeliveryCheck(ackWait, this::nanoTime, this::faults);
+    }
 
     default void ask(String subject, String body, Consumer<Answer> answers) {
         ask(subject, List.of(), body, answers);

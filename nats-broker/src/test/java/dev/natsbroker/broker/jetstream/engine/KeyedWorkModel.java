@@ -19,12 +19,14 @@ import tools.jackson.databind.JsonNode;
 /**
  * Workers on a work queue with order by key and dead letters, and the rules that they can observe through any fault: a key's messages arrive
  * in order, none before its predecessor was given up or acknowledged; each poison message becomes one dead letter, and comes back by a redrive.
+ * Nothing else comes again without a {@linkplain DeliveryCheck cause}, and after the faults all is finished within the {@link Deadline}.
  */
 public final class KeyedWorkModel {
     private static final List<String> STREAMS = List.of("jobs", "dead");
     private static final int KEYS = 5;
     private static final int MESSAGES = 60;
     private static final int MAX_DELIVER = 12;
+    private static final Duration ACK_WAIT = Duration.ofSeconds(1);
 
     private record Job(int number, String ack) {}
 
@@ -33,6 +35,7 @@ public final class KeyedWorkModel {
     private final Set<Integer> redriven = new TreeSet<>();
     private final Map<Integer, Integer> latestOfKey = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final DeliveryCheck deliveries;
     private boolean isFixed;
     private final FaultyServers servers;
     private final Random random;
@@ -40,6 +43,7 @@ public final class KeyedWorkModel {
     public KeyedWorkModel(FaultyServers servers, Random random) {
         this.servers = servers;
         this.random = random;
+        this.deliveries = servers.deliveryCheck(ACK_WAIT);
     }
 
     /** Runs one history, and checks it. */
@@ -64,8 +68,9 @@ public final class KeyedWorkModel {
                 : "'max_ack_pending':8,'max_ack_pending_per_subject':[{'filter_subject':'jobs.*.*','wildcards':[1],'max_ack_pending':1}],'metadata':{";
         servers.insist(
                 "$JS.API.CONSUMER.CREATE.jobs.c",
-                "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000,'max_deliver':"
-                        + MAX_DELIVER + ',' + order + "'broker.dead_letter':'dead.{consumer}'}}}");
+                "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':"
+                        + ACK_WAIT.toNanos() + ",'max_deliver':" + MAX_DELIVER + ',' + order
+                        + "'broker.dead_letter':'dead.{consumer}'}}}");
         for (int number = 0; number < MESSAGES; number++) {
             List<String> headers = isKeyInHeader ? List.of("Nats-Msg-Key: " + number % KEYS) : List.of();
             assertThat(servers.insist(
@@ -86,18 +91,35 @@ public final class KeyedWorkModel {
 
     /** Pulls, and answers some deliveries. */
     private void work() {
-        servers.ask(
-                "$JS.API.CONSUMER.MSG.NEXT.jobs.c",
-                "{'batch':3,'expires':200000000}",
-                answer -> delivered(answer.reply(), answer.payload()));
+        DeliveryCheck.Moment asked = deliveries.now();
+        servers.ask("$JS.API.CONSUMER.MSG.NEXT.jobs.c", "{'batch':3,'expires':200000000}", answer -> {
+            if (!answer.payload().isEmpty()) {
+                deliveries.delivered(DeliveryCheck.sequenceOf(answer.reply()), asked, violations::add);
+                delivered(answer.reply(), answer.payload());
+            }
+        });
         for (int left = jobs.size(); left > 0; left--) {
             Job job = jobs.remove();
             if (random.nextInt(4) == 0) {
                 jobs.add(job);
             } else {
-                servers.ask(job.ack, answerTo(job), answer -> {});
+                answer(job);
             }
         }
+    }
+
+    private void answer(Job job) {
+        long sequence = DeliveryCheck.sequenceOf(job.ack);
+        String body = answerTo(job);
+        boolean isNak = body.equals("-NAK");
+        if (isNak) {
+            deliveries.naked(sequence);
+        }
+        servers.ask(job.ack, body, answer -> {
+            if (!isNak && answer.headers().isEmpty()) {
+                deliveries.confirmed(sequence);
+            }
+        });
     }
 
     private String answerTo(Job job) {
@@ -114,9 +136,6 @@ public final class KeyedWorkModel {
     }
 
     private void delivered(String ack, String payload) {
-        if (payload.isEmpty()) {
-            return;
-        }
         int number = Integer.parseInt(payload);
         jobs.add(new Job(number, ack));
         if (isFixed) {
@@ -146,16 +165,13 @@ public final class KeyedWorkModel {
         assertThat(dead).containsExactlyInAnyOrderElementsOf(poison());
         jobs.clear();
         latestOfKey.clear();
+        deliveries.forget();
         isFixed = true;
     }
 
     /** Finishes the redrive on healthy servers, and checks that each dead letter has come back once. */
     private void auditRedrive() {
-        for (int i = 0; countOf("dead") > 0; i++) {
-            assertThat(i).as("rounds of the redrive").isLessThan(200);
-            work();
-            servers.run(Duration.ofMillis(100));
-        }
+        newDeadline(Duration.ofSeconds(20)).await("the end of the redrive", () -> countOf("dead") == 0);
         drain();
         assertThat(redriven).containsExactlyElementsOf(poison());
         JsonNode info = servers.insist("$JS.API.STREAM.INFO.jobs", "");
@@ -168,17 +184,25 @@ public final class KeyedWorkModel {
         return finished.stream().filter(KeyedWorkModel::isPoison).toList();
     }
 
-    private void drain() {
-        JsonNode info = servers.insist("$JS.API.CONSUMER.INFO.jobs.c", "");
-        for (int i = 0;
-                info.path("num_pending").asInt() + info.path("num_ack_pending").asInt() > 0;
-                i++) {
-            assertThat(i).as("rounds, with %s", info).isLessThan(1_000);
+    private Deadline newDeadline(Duration bound) {
+        return new Deadline(bound, servers::nanoTime, () -> {
             work();
             servers.run(Duration.ofMillis(50));
-            info = servers.insist("$JS.API.CONSUMER.INFO.jobs.c", "");
-        }
+        });
+    }
+
+    private void drain() {
+        newDeadline(Deadline.USUAL).await(() -> "an idle consumer: " + consumerInfo(), () -> {
+            JsonNode info = consumerInfo();
+            return info.path("num_pending").asInt()
+                            + info.path("num_ack_pending").asInt()
+                    == 0;
+        });
         assertThat(violations).isEmpty();
+    }
+
+    private JsonNode consumerInfo() {
+        return servers.insist("$JS.API.CONSUMER.INFO.jobs.c", "");
     }
 
     private int countOf(String stream) {

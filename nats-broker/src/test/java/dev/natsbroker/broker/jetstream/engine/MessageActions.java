@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ final class MessageActions {
                     + (i == size ? "Nats-Batch-Commit: 1\r\n\r\n" : "\r\n");
             String payload = stream.kind == StreamKind.COUNTING ? "" : part + "x".repeat(random.nextInt(200));
             Sent message = new Sent(stream, client.subject(stream), headers, payload);
-            client.facts.published.add(message.text());
+            client.facts.published(message.text());
             rollup = i == 1 ? removalBy(message) : rollup;
             if (i < size) {
                 client.publish(message.subject, null, headers, payload);
@@ -169,6 +170,20 @@ final class MessageActions {
         send(message);
     }
 
+    /** Publishes a message without features; {@code answers} also gets a refusal. */
+    void publishOne(StreamModel stream, Consumer<String> answers) {
+        boolean counts = stream.kind == StreamKind.COUNTING;
+        Sent message = new Sent(
+                stream,
+                client.subject(stream),
+                counts ? "NATS/1.0\r\n" + ofKind(stream) + "\r\n" : "",
+                counts ? "" : "p" + client.count());
+        ClientRequest request = published(message, null, 1);
+        request.onAnyAnswer = answers;
+        client.facts.published(message.text());
+        client.ask(request, message.subject, message.headers, message.payload);
+    }
+
     /** Publishes something that publishes something, or ends that. */
     private void schedule(StreamModel stream) {
         String subject = client.subject(stream);
@@ -187,13 +202,13 @@ final class MessageActions {
                     ? "@at " + client.clock.now().plusMillis(random.nextInt(20_000) - 1_000)
                     : "@every " + (1 + random.nextInt(4)) + "s";
             headers = "Nats-Schedule: " + time + "\r\nNats-Schedule-Target: " + target + "\r\nNats-Rollup: sub";
-            client.facts.published.add(target + '|' + payload);
+            client.facts.published(target + '|' + payload);
         }
         send(new Sent(stream, subject, "NATS/1.0\r\n" + headers + "\r\n\r\n", payload));
     }
 
     private void send(Sent message) {
-        client.facts.published.add(message.text());
+        client.facts.published(message.text());
         client.ask(published(message, removalBy(message), 1), message.subject, message.headers, message.payload);
     }
 }

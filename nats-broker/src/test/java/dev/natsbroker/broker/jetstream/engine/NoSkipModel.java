@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/** No consumer, source or mirror passes a message that exists, unless it was delivered. Each scenario runs under the faults of its servers. */
+/**
+ * No consumer, source or mirror passes a message that exists, unless it was delivered. None repeats one, and after the faults all catch up
+ * within the {@link Deadline}, also with a new message. Each scenario runs under the faults of its servers.
+ */
 public final class NoSkipModel {
     private static final int STEPS = 80;
 
@@ -24,6 +27,7 @@ public final class NoSkipModel {
     private final Random random;
     private final int replicas;
     private final Set<String> acknowledged = new TreeSet<>();
+    private final List<String> repeats = new ArrayList<>();
     private int count;
 
     public NoSkipModel(FaultyServers servers, Random random, int replicas) {
@@ -36,7 +40,10 @@ public final class NoSkipModel {
     public void resetConsumer(boolean isMirror) {
         create("jobs", ",'retention':'workqueue'");
         create("copy", isMirror ? ",'mirror':{'name':'jobs'}" : ",'sources':[{'name':'jobs'}]");
-        await("the consumer", () -> info("jobs").at("/state/consumer_count").asInt() == 1);
+        newDeadline()
+                .await(
+                        "the consumer",
+                        () -> info("jobs").at("/state/consumer_count").asInt() == 1);
         String consumer = servers.insist("$JS.API.CONSUMER.NAMES.jobs", "")
                 .at("/consumers/0")
                 .asString();
@@ -52,7 +59,11 @@ public final class NoSkipModel {
             }
         });
 
-        await("an empty queue", () -> info("jobs").at("/state/messages").asInt() == 0);
+        Deadline deadline = newDeadline();
+        BooleanSupplier isEmpty = () -> info("jobs").at("/state/messages").asInt() == 0;
+        deadline.await("an empty queue", isEmpty);
+        publishLast("jobs");
+        deadline.await("the copy of a new job", isEmpty);
         assertThat(contentsOf("copy")).containsAll(acknowledged).doesNotHaveDuplicates();
     }
 
@@ -66,19 +77,24 @@ public final class NoSkipModel {
             servers.insist("log", "old" + left);
         }
         List<String> old = contentsOf("log");
-        await(
-                "the copies",
-                () -> contentsOf("mirror").equals(old) && contentsOf("all").equals(old));
+        newDeadline()
+                .await(
+                        "the copies",
+                        () -> contentsOf("mirror").equals(old)
+                                && contentsOf("all").equals(old));
 
         servers.insist("$JS.API.STREAM.DELETE.log", "");
         create("log", retention);
         consumer("log", "'ack_policy':'explicit'");
         servers.withFaults(STEPS, List.of("log", "mirror", "all"), () -> publish("log"));
 
-        await(
+        Deadline deadline = newDeadline();
+        deadline.await(
                 "the mirror's error",
                 () -> info("mirror").at("/mirror/error/err_code").asInt(0) == 10225);
-        await("the source", () -> contentsOf("all").containsAll(acknowledged));
+        deadline.await("the source", () -> contentsOf("all").containsAll(acknowledged));
+        publishLast("log");
+        deadline.await("the copy of a new message", () -> contentsOf("all").containsAll(acknowledged));
         assertThat(contentsOf("mirror")).isEqualTo(old);
         assertThat(contentsOf("all")).doesNotHaveDuplicates();
     }
@@ -102,7 +118,10 @@ public final class NoSkipModel {
             }
         });
 
-        await("the sources", () -> lastOf("all") >= lastOf("log"));
+        Deadline deadline = newDeadline();
+        deadline.await("the sources", () -> lastOf("all") >= lastOf("log"));
+        IntStream.range(0, sources).forEach(i -> publishLast("log." + i));
+        deadline.await("a new message of each source", () -> lastOf("all") >= lastOf("log"));
         servers.run(Duration.ofSeconds(1));
         servers.run(Duration.ofSeconds(1));
         assertThat(lastOf("all")).isEqualTo(lastOf("log"));
@@ -111,21 +130,27 @@ public final class NoSkipModel {
     /** Whatever a denied worker pulls and acknowledges, the next reader gets each denied job with its first delivery. */
     public void denyReader(String ackPolicy) {
         create("jobs", ",'subjects':['jobs.*'],'retention':'interest'");
-        consumer("jobs", "'max_deliver':2,'ack_wait':500000000,'ack_policy':'" + ackPolicy + "'");
+        Duration ackWait = Duration.ofMillis(500);
+        consumer("jobs", "'max_deliver':2,'ack_wait':" + ackWait.toNanos() + ",'ack_policy':'" + ackPolicy + "'");
+        DeliveryCheck check = servers.deliveryCheck(ackWait);
         List<Answer> deliveries = new ArrayList<>();
 
         servers.withFaults(STEPS, List.of("jobs"), () -> {
             publish(random.nextBoolean() ? "jobs.open" : FaultyServers.SECRET);
-            pull(FaultyServers.DENIED_INBOX, 1 + random.nextInt(3), deliveries);
+            pull(FaultyServers.DENIED_INBOX, 1 + random.nextInt(3), check, deliveries);
             List<Answer> got = List.copyOf(deliveries);
             deliveries.clear();
             assertThat(got).noneMatch(each -> each.payload().startsWith(FaultyServers.SECRET));
-            got.forEach(each -> servers.ask(each.reply(), "", answer -> {}));
+            got.forEach(each -> servers.ask(each.reply(), "", answer -> {
+                if (answer.headers().isEmpty()) {
+                    check.confirmed(DeliveryCheck.sequenceOf(each.reply()));
+                }
+            }));
         });
 
         acknowledged.removeIf(job -> !job.startsWith(FaultyServers.SECRET));
-        await("the denied jobs", () -> {
-            pull("_R.permitted.", STEPS, deliveries);
+        newDeadline().await("the denied jobs", () -> {
+            pull("_R.permitted.", STEPS, check, deliveries);
             servers.run(Duration.ofMillis(100));
             return deliveries.stream()
                     .filter(each -> each.reply().startsWith("$JS.ACK.jobs.C.1."))
@@ -134,9 +159,11 @@ public final class NoSkipModel {
                     .containsAll(acknowledged);
         });
         assertThat(acknowledged).isNotEmpty();
+        assertThat(repeats).isEmpty();
     }
 
-    private void pull(String inbox, int batch, List<Answer> deliveries) {
+    private void pull(String inbox, int batch, DeliveryCheck check, List<Answer> deliveries) {
+        DeliveryCheck.Moment asked = check.now();
         servers.publish(
                 "$JS.API.CONSUMER.MSG.NEXT.jobs.C",
                 inbox + count++,
@@ -144,6 +171,7 @@ public final class NoSkipModel {
                 "{'batch':" + batch + ",'expires':300000000}",
                 answer -> {
                     if (!answer.reply().isEmpty()) {
+                        check.delivered(DeliveryCheck.sequenceOf(answer.reply()), asked, repeats::add);
                         deliveries.add(answer);
                     }
                 });
@@ -169,6 +197,13 @@ public final class NoSkipModel {
         });
     }
 
+    /** After the faults, so it has to be stored. */
+    private void publishLast(String subject) {
+        String text = subject + '-' + count++;
+        servers.insist(subject, List.of("Nats-Msg-Id: " + text), text, Answer::isSuccess);
+        acknowledged.add(text);
+    }
+
     private JsonNode info(String stream) {
         return servers.insist(
                         "$JS.API.STREAM.INFO." + stream,
@@ -191,10 +226,7 @@ public final class NoSkipModel {
         return texts;
     }
 
-    private void await(String what, BooleanSupplier condition) {
-        for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
-            assertThat(seconds).as("seconds of waiting for " + what).isLessThan(180);
-            servers.run(Duration.ofSeconds(1));
-        }
+    private Deadline newDeadline() {
+        return new Deadline(Deadline.WITH_COPIES, servers::nanoTime, () -> servers.run(Duration.ofSeconds(1)));
     }
 }

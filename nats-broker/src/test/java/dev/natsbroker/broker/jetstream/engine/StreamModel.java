@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.model.MissCause;
-import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
@@ -53,6 +52,8 @@ final class StreamModel {
     /** What it has had from its origins. */
     private final Set<String> copied = new HashSet<>();
 
+    private final StoredOnce storedOnce;
+
     private final Map<Long, String> acknowledged = new HashMap<>();
     private long leastWindowNanos = Long.MAX_VALUE;
     private long unsureUpTo;
@@ -67,6 +68,11 @@ final class StreamModel {
     /** Whether a failed read has stopped the store in the middle of a change, which its recovery completes or undoes. */
     private boolean isInterrupted;
 
+    /** The last state of the {@link #history} from before that. */
+    private int lastComplete;
+
+    private long copiedUpTo;
+
     private record Identified(long sentNanos, long sequence) {}
 
     StreamModel(String name, StreamKind kind, List<String> origins, Facts facts) {
@@ -75,6 +81,7 @@ final class StreamModel {
         this.origins = origins;
         origins.forEach(origin -> creations.put(origin, facts.creations(origin)));
         this.facts = facts;
+        this.storedOnce = new StoredOnce(facts);
     }
 
     /** Whether the client removes messages: not from a queue, and from few that gather, because these look there for how far they are. */
@@ -91,8 +98,9 @@ final class StreamModel {
         return Math.max(0, history.size() - 1);
     }
 
+    /** A request that a failed store still answers, as a purge of nothing, does not complete its interrupted change. */
     void safe(int index) {
-        safe = Math.max(safe, index);
+        safe = Math.max(safe, Math.min(index, lastComplete));
     }
 
     /**
@@ -186,26 +194,26 @@ final class StreamModel {
     void look(StreamEntry found, Stream stream) {
         if (isReopenedAs(stream)) {
             consumers.values().forEach(ConsumerModel::mayHavePushed);
-            recovered(found, stream);
+            recovered(found, stream, true);
         }
         entry = found;
         living = stream;
         isInterrupted |= facts.hasFailedReads && stream.store().hasFailed();
+        lookAtConsumers(found);
         if (history.isEmpty() || !last().isStillThatOf(stream)) {
             StreamSnapshot next = StreamSnapshot.of(stream);
             if (!isInterrupted) {
                 next.checkConsistency(stream);
             }
             if (!history.isEmpty() && !isInterrupted) {
-                stepTo(next, stream).check();
+                step(last(), next, now(stream)).check();
             }
             note(next);
         }
-        lookAtConsumers(found);
     }
 
-    private StreamStep stepTo(StreamSnapshot next, Stream stream) {
-        return new StreamStep(last(), next, removals, facts, now(stream));
+    private StreamStep step(StreamSnapshot before, StreamSnapshot after, TrueTime now) {
+        return new StreamStep(before, after, removals, new RetentionRule(consumers.values(), copiedUpTo), facts, now);
     }
 
     private TrueTime now(Stream stream) {
@@ -226,7 +234,9 @@ final class StreamModel {
         if (kind.copies()) {
             new CopyCheck(this, next, facts, copied).check();
         }
+        storedOnce.check(next);
         history.add(next);
+        lastComplete = isInterrupted ? lastComplete : now();
     }
 
     /** Whether the origin is the one that was there before this stream, or the first after it. */
@@ -253,7 +263,19 @@ final class StreamModel {
         return "G" + name.substring(1);
     }
 
+    private void lookAtCopies(StreamEntry found) {
+        Objects.requireNonNull(found.consumers()).all().stream()
+                .filter(StreamModel::isOfCopy)
+                .forEach(each -> copiedUpTo =
+                        Math.max(copiedUpTo, each.consumer().state().deliveredStream()));
+    }
+
+    private static boolean isOfCopy(ConsumerEntry consumer) {
+        return consumer.name().startsWith("JS_");
+    }
+
     void lookAtConsumers(StreamEntry found) {
+        lookAtCopies(found);
         for (ConsumerEntry consumer : Objects.requireNonNull(found.consumers()).all()) {
             ConsumerModel model = consumers.get(consumer.name());
             if (model != null && model.phase != Phase.GONE) {
@@ -310,9 +332,14 @@ final class StreamModel {
 
     /** Looks at what a crash has left; what is found is where the next life begins. */
     void recovered(StreamEntry present, Stream stream) {
+        recovered(present, stream, false);
+    }
+
+    private void recovered(StreamEntry present, Stream stream, boolean isReopened) {
         entry = present;
         living = stream;
         ended = false;
+        lookAtCopies(present);
         StreamSnapshot found = StreamSnapshot.of(stream);
         boolean hasFailedAgain = facts.hasFailedReads && stream.store().hasFailed();
         if (!hasFailedAgain) {
@@ -332,43 +359,60 @@ final class StreamModel {
         hasLostMessages |= found.messages().isEmpty() && found.last() > 0; // also those of a refused batch
         Map<String, ConsumerEntry> there = new TreeMap<>();
         Objects.requireNonNull(present.consumers()).all().stream()
-                .filter(each -> !each.name().startsWith("JS_")) // of copies
+                .filter(each -> !isOfCopy(each))
                 .forEach(each -> there.put(each.name(), each));
         for (ConsumerModel model : List.copyOf(consumers.values())) {
-            recovered(model, there.remove(model.name), found);
+            recovered(model, there.remove(model.name), found, isReopened);
         }
         if (!there.isEmpty()) {
             throw new AssertionError("Consumers " + there.keySet() + " of " + name + " come from nowhere");
         }
         isInterrupted = false;
+        storedOnce.forgetAfter(history.isEmpty() ? 0 : history.get(safe).last());
         removals.clear();
+        StreamSnapshot beforeExpiry = history.isEmpty() ? found : found.withExpiredOf(last(), now(stream));
         history.clear();
         note(found);
+        if (!beforeExpiry.equals(found)) { // a crash can undo what the start has removed, and the clock can go back
+            history.add(0, beforeExpiry);
+            lastComplete = now();
+        }
         safe = 0;
     }
 
     private @Nullable String problemOf(StreamSnapshot found, Stream stream) {
-        if (isInterrupted && mayRemoveMessages(found.config())) {
-            return found.last() < history.get(safe).last() ? "it ends at " + found.last() : null;
-        }
         String problem = "no state";
         TrueTime now = now(stream);
         for (int i = history.size() - 1; i >= safe && problem != null; i--) {
             StreamSnapshot before = withConfigAhead(i, found.config());
             problem = found.problemBetween(before, history.get(Math.min(i + 1, now())), now);
             if (problem == null) {
-                problem = new StreamStep(before, found, removals, facts, now).problemOfMarkers();
+                problem = step(before, found, now).problemOfMarkers();
             }
         }
-        return problem;
+        return problem != null && isInterrupted ? problemOfInterrupted(found, now) : problem;
     }
 
-    private boolean mayRemoveMessages(StreamConfig config) {
-        return hasHadLimits
-                || hasLostMessages
-                || config.allowRollup()
-                || config.allowMsgTtl()
-                || config.retention() != RetentionPolicy.LIMITS;
+    /**
+     * The recovery completes an interrupted change, and so may leave a state that nobody has seen. Still each acknowledged message is there
+     * unless a rule has removed it, and none is back whose removal was answered.
+     */
+    private @Nullable String problemOfInterrupted(StreamSnapshot found, TrueTime now) {
+        if (found.last() < history.get(safe).last()) {
+            return "it ends at " + found.last();
+        }
+        StreamSnapshot answered = history.get(Math.min(safe, lastComplete));
+        for (Map.Entry<Long, MessageView> message :
+                found.messages().headMap(answered.last(), true).entrySet()) {
+            if (!message.getValue().equals(answered.messages().get(message.getKey()))) {
+                return "it has " + message;
+            }
+        }
+        return history.subList(lastComplete, history.size()).stream()
+                .map(before -> step(before, found, now).problemOfRemovals())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -383,12 +427,13 @@ final class StreamModel {
         return isAhead ? state.with(config) : state;
     }
 
-    private void recovered(ConsumerModel model, @Nullable ConsumerEntry consumer, StreamSnapshot found) {
+    private void recovered(
+            ConsumerModel model, @Nullable ConsumerEntry consumer, StreamSnapshot found, boolean isReopened) {
         model.checkRecovered(name + " > " + model.name, consumer, found);
         if (consumer == null) {
             consumers.remove(model.name);
         } else {
-            model.begin(consumer);
+            model.begin(consumer, isReopened);
         }
     }
 }

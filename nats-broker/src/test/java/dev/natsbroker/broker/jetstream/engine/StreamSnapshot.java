@@ -53,6 +53,14 @@ record StreamSnapshot(
         return new StreamSnapshot(other, created, messages, first, last, bytes);
     }
 
+    /** The same with those messages of an earlier state that may be missing because of their age. */
+    StreamSnapshot withExpiredOf(StreamSnapshot earlier, TrueTime now) {
+        NavigableMap<Long, MessageView> all = new TreeMap<>(earlier.messages.headMap(last, true));
+        all.entrySet().removeIf(each -> !now.mayBeTooOld(each.getKey(), each.getValue(), config));
+        all.putAll(messages);
+        return new StreamSnapshot(config, created, all, first, last, bytes);
+    }
+
     /** Whether the store still is as it was. */
     boolean isStillThatOf(Stream stream) {
         StreamStore store = stream.store();

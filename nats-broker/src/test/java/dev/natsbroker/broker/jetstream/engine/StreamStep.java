@@ -3,16 +3,35 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a living stream has done between two looks at it. */
-record StreamStep(StreamSnapshot before, StreamSnapshot after, AskedRemovals asked, Facts facts, TrueTime now) {
+record StreamStep(
+        StreamSnapshot before,
+        StreamSnapshot after,
+        AskedRemovals asked,
+        RetentionRule retention,
+        Facts facts,
+        TrueTime now) {
+    /** No message of the simulation takes more of {@code max_bytes}. */
+    private static final int SIZE_MAX = 3_500;
+
+    /** What a message takes beside its subject, headers and payload, at most. */
+    private static final int OVERHEAD_MAX = 40;
+
     /** Fails if that is not allowed. */
     void check() {
+        if (after.last() < before.last()) {
+            throw failure("its last sequence has gone back from " + before.last() + " to " + after.last());
+        }
         after.messages().forEach((sequence, message) -> {
             MessageView old = before.messages().get(sequence);
             if (old != null && !old.equals(message) || old == null && sequence <= before.last()) {
@@ -22,11 +41,10 @@ record StreamStep(StreamSnapshot before, StreamSnapshot after, AskedRemovals ask
                 throw failure("nobody has published " + message);
             }
         });
-        before.messages().forEach((sequence, message) -> {
-            if (!after.messages().containsKey(sequence) && !mayRemove(sequence, message)) {
-                throw failure("message " + sequence + " is gone: " + message);
-            }
-        });
+        String loss = problemOfRemovals();
+        if (loss != null) {
+            throw failure(loss);
+        }
         checkLimits(after);
         checkMarkers();
         if (after.config().allowMsgSchedules()) {
@@ -37,10 +55,21 @@ record StreamStep(StreamSnapshot before, StreamSnapshot after, AskedRemovals ask
         }
     }
 
+    /** Which message is gone although no rule removes it; null if all is well. */
+    @Nullable
+    String problemOfRemovals() {
+        return before.messages().headMap(after.last(), true).entrySet().stream()
+                .filter(each -> !after.messages().containsKey(each.getKey()))
+                .filter(each -> !mayRemove(each.getKey(), each.getValue()))
+                .map(each -> "message " + each.getKey() + " is gone, and no rule removes it: " + each.getValue())
+                .findFirst()
+                .orElse(null);
+    }
+
     private boolean mayBeThere(MessageView message) {
         boolean marks = before.config().subjectDeleteMarkerTtlNanos() > 0
                 || after.config().subjectDeleteMarkerTtlNanos() > 0;
-        return facts.published.contains(message.text())
+        return facts.published.containsKey(message.text())
                 || after.config().allowMsgCounter()
                 || after.config().mirror() != null
                 || !message.header("Nats-Stream-Source").isEmpty()
@@ -101,15 +130,39 @@ record StreamStep(StreamSnapshot before, StreamSnapshot after, AskedRemovals ask
     }
 
     private boolean mayRemove(StreamConfig config, long sequence, MessageView message) {
-        if (config.retention() != RetentionPolicy.LIMITS || now.mayBeTooOld(sequence, message, config)) {
-            return true;
-        }
-        var older = after.messages().headMap(sequence);
-        if ((config.maxMsgs() > 0 || config.maxBytes() > 0) && older.isEmpty()) {
-            return true;
-        }
-        return config.maxMsgsPerSubject() > 0
-                && older.values().stream().noneMatch(each -> each.subject().equals(message.subject()));
+        return retention.mayRemove(config.retention(), sequence, message)
+                || now.mayBeTooOld(sequence, message, config)
+                || hasOldDateInMirror(config, message)
+                || mayBeDisplaced(config, sequence, message);
+    }
+
+    /** A mirror has only the origin's date of a message, and cannot know that the clock was set forward before it was copied. */
+    private boolean hasOldDateInMirror(StreamConfig config, MessageView message) {
+        return config.mirror() != null
+                && config.maxAgeNanos() > 0
+                && message.timeNanos() + config.maxAgeNanos() <= facts.latestDateNanos;
+    }
+
+    /** Whether it was the oldest, and enough messages have followed it to reach a limit. Some may have come and gone unseen. */
+    private boolean mayBeDisplaced(StreamConfig config, long sequence, MessageView message) {
+        NavigableMap<Long, MessageView> later = new TreeMap<>(before.messages().tailMap(sequence, false));
+        later.putAll(after.messages().tailMap(sequence, false));
+        long unseen = Math.max(0, after.last() - before.last())
+                - later.tailMap(before.last(), false).size();
+        long bytes = sizeOf(message)
+                + later.values().stream().mapToLong(StreamStep::sizeOf).sum()
+                + unseen * SIZE_MAX;
+        Collection<MessageView> older = after.messages().headMap(sequence).values();
+        Predicate<MessageView> hasSubject = each -> each.subject().equals(message.subject());
+        boolean isFull = (config.maxMsgs() > 0 && later.size() + unseen >= config.maxMsgs())
+                || (config.maxBytes() > 0 && bytes > config.maxBytes());
+        boolean isSubjectFull = config.maxMsgsPerSubject() > 0
+                && later.values().stream().filter(hasSubject).count() + unseen >= config.maxMsgsPerSubject();
+        return (isFull && older.isEmpty()) || (isSubjectFull && older.stream().noneMatch(hasSubject));
+    }
+
+    private static long sizeOf(MessageView message) {
+        return (long) message.text().length() + message.headers().length() + OVERHEAD_MAX;
     }
 
     /** Fails if the stream holds more than it may. */

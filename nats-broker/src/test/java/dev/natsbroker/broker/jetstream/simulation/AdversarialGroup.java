@@ -64,6 +64,7 @@ final class AdversarialGroup {
     private long committedAt;
     private long proposedAt;
     private long termEndedAt;
+    private long allDeposedAt = -1;
 
     AdversarialGroup(World world, Set<String> initialMembers) {
         this.world = world;
@@ -231,7 +232,17 @@ final class AdversarialGroup {
         syncedAt.clear();
         leader = null;
         termEndedAt = world.nanoTime();
+        allDeposedAt = Math.max(allDeposedAt, termEndedAt + unnoticed.toNanos());
         world.at(termEndedAt + unnoticed.toNanos(), old::depose);
+    }
+
+    long term() {
+        return term;
+    }
+
+    /** Whether a leader has yet to hear that its term has ended. */
+    boolean hasStaleLeader() {
+        return world.nanoTime() <= allDeposedAt;
     }
 
     private void commitNext() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.engine.Deadline;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.ReplicatedLog;
@@ -22,7 +23,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** One history of three to five servers: a client works while faults happen, then everything heals and each replica is checked. */
+/**
+ * One history of three to five servers: a client works while faults happen. When they have ended, the servers have to finish all work by
+ * themselves, within the {@link Deadline}. Only then is each replica made leader, and checked.
+ */
 final class ClusterSimulation {
 
     private static final int STEPS = 250;
@@ -43,6 +47,8 @@ final class ClusterSimulation {
 
     /** Whether messages are damaged on all servers, each on one of them. The fragile server loses no others then. */
     private final boolean damagesAll;
+
+    private long faults;
 
     ClusterSimulation(long seed) {
         this(seed, List.of(3, 3, 4, 5));
@@ -73,7 +79,7 @@ final class ClusterSimulation {
     int run() {
         found();
         for (Ledger.Kind kind : Ledger.Kind.values()) {
-            ledgers.add(new Ledger(world, client, kind));
+            ledgers.add(new Ledger(world, client, kind, this::faults));
             ledgers.get(kind.ordinal()).create(3);
         }
         world.runFor(Duration.ofSeconds(2)); // followers begin to answer direct gets
@@ -91,14 +97,46 @@ final class ClusterSimulation {
         // Outlasts the publishes that a deposed leader holds, which a step-down of the audit would store.
         world.runFor(Duration.ofSeconds(7));
         world.cutOff.clear();
-        awaitHealth();
+        awaitProgress();
         ledgers.forEach(this::audit);
+        awaitIdleConsumers();
         deleteAll();
         ledgers.forEach(ledger -> ledger.debtors()
                 .forEach(server -> world.faults.add(server + " has dropped a direct get of " + ledger.kind)));
         assertNoFaults();
         assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
         return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
+    }
+
+    private void awaitProgress() {
+        Deadline deadline = new Deadline(Deadline.USUAL, world::nanoTime, () -> {
+            ledgers.forEach(Ledger::workAfterFaults);
+            world.runFor(Duration.ofMillis(400));
+        });
+        awaitHealth();
+        for (Ledger ledger : ledgers) {
+            deadline.await(
+                    "the leader and the last move of " + ledger.kind,
+                    () -> serversOf(ledger).has("leader"));
+            ledger.awaitProgress(deadline);
+        }
+        world.runFor(Duration.ofSeconds(1)); // the last acks arrive before the replicas are compared
+    }
+
+    private void awaitIdleConsumers() {
+        Deadline deadline = new Deadline(Deadline.USUAL, world::nanoTime, () -> {
+            ledgers.forEach(Ledger::finishAll);
+            world.runFor(Duration.ofMillis(400));
+        });
+        ledgers.forEach(ledger -> ledger.awaitIdleConsumer(deadline));
+    }
+
+    /** Changes with each start, term and reported failure, and all the time while a leader does not know that it is deposed. */
+    long faults() {
+        faults += groups.values().stream().anyMatch(AdversarialGroup::hasStaleLeader) ? 1 : 0;
+        return faults
+                + world.faults.size()
+                + groups.values().stream().mapToLong(AdversarialGroup::term).sum();
     }
 
     /** Reports of the damage that the simulation has done are no faults. */
@@ -152,6 +190,7 @@ final class ClusterSimulation {
 
     void start(String name, SimulatedDisk disk) {
         world.tell("start " + name);
+        faults++;
         SimulatedServer server = new SimulatedServer(world, name, disk);
         world.servers.put(name, server);
         Consensus consensus = new Consensus() {
@@ -243,7 +282,8 @@ final class ClusterSimulation {
     }
 
     private static boolean isOfReadError(String fault) {
-        return fault.matches("(?s).*(Simulated failure to read|cannot read its files).*")
+        return fault.matches(
+                        "(?s).*(Simulated failure to read|cannot read its files|will retry: .*the store has failed).*")
                 && !fault.matches("(?s).*(damaged|lost|\tat ).*");
     }
 

@@ -68,6 +68,16 @@ final class FaultyCluster implements FaultyServers {
         world.runFor(time);
     }
 
+    @Override
+    public long nanoTime() {
+        return world.nanoTime();
+    }
+
+    @Override
+    public long faults() {
+        return cluster.faults();
+    }
+
     void assertNoFaults() {
         cluster.assertNoFaults();
     }

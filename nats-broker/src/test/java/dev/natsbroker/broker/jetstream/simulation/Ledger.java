@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.engine.Deadline;
+import dev.natsbroker.broker.jetstream.engine.DeliveryCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import tools.jackson.databind.JsonNode;
 
@@ -33,6 +37,7 @@ final class Ledger {
     }
 
     private static final int BATCH = 3;
+    private static final Duration ACK_WAIT = Duration.ofSeconds(1);
 
     final Kind kind;
 
@@ -43,21 +48,34 @@ final class Ledger {
     private final TreeMap<Long, String> known = new TreeMap<>();
 
     private final Map<String, Long> sequences = new HashMap<>();
+    private final DeliveryCheck deliveries;
+    /** How often each message has come that the client has left unacknowledged after the faults. */
+    private final Map<Long, Integer> leftPending = new HashMap<>();
+    /** Those that the client has acknowledged, whether or not that has arrived. */
     private final Set<Long> handled = new HashSet<>();
+
     private final Set<Long> confirmed = new HashSet<>();
     /** Those that were confirmed before anything could remove them. */
     private final Set<Long> confirmedInTime = new HashSet<>();
+
+    /** What a change would remove that a failed read has interrupted. The recovery may complete it, and nobody counts these as missed. */
+    private final Set<Long> uncounted = new HashSet<>();
+
+    private boolean hasStoreFailed;
 
     private final List<SimulatedServer> unansweredGets = new ArrayList<>();
     private int followerAnswers;
     private long purgeAsked;
     private long purgeDone;
     private int batches;
+    private boolean hasStoredAfterFaults;
 
-    Ledger(World world, SimulatedClient client, Kind kind) {
+    /** @param faults see {@link DeliveryCheck} */
+    Ledger(World world, SimulatedClient client, Kind kind, LongSupplier faults) {
         this.world = world;
         this.client = client;
         this.kind = kind;
+        this.deliveries = new DeliveryCheck(ACK_WAIT, world::nanoTime, faults);
     }
 
     /** The duplicate window is longer than any clock is wrong. */
@@ -69,7 +87,7 @@ final class Ledger {
     void create(int replicas) {
         client.insist("STREAM.CREATE." + kind, config(replicas), any -> true);
         String consumer = "{'stream_name':'" + kind
-                + "','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000}}";
+                + "','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':" + ACK_WAIT.toNanos() + "}}";
         client.insist("CONSUMER.CREATE." + kind + ".c", consumer, any -> true);
         if (kind != Kind.QUEUE) {
             String idle =
@@ -86,7 +104,7 @@ final class Ledger {
     void act() {
         int choice = world.random.nextInt(20);
         if (choice < 4) {
-            pull();
+            pull(3, any -> true);
         } else if (choice < 6) {
             getEverywhere();
         } else if (choice < 8 && kind == Kind.REGISTER) {
@@ -130,6 +148,9 @@ final class Ledger {
                 text,
                 answer -> {
                     JsonNode ack = answer.json();
+                    if (isInterrupted(ack) && kind == Kind.REGISTER) {
+                        uncounted.add(expected);
+                    }
                     if (!ack.has("error") && !answer.headers().startsWith("NATS/1.0 503")) {
                         learn(ack.path("seq").asLong(), text);
                         world.at(world.nanoTime(), this::getEverywhere);
@@ -160,11 +181,23 @@ final class Ledger {
 
     private void purge(long below) {
         purgeAsked = Math.max(purgeAsked, below);
-        client.ask(
-                "$JS.API.STREAM.PURGE." + kind,
-                List.of(),
-                "{'seq':" + below + "}",
-                answer -> purgeDone = answer.json().has("error") ? purgeDone : Math.max(purgeDone, below));
+        client.ask("$JS.API.STREAM.PURGE." + kind, List.of(), "{'seq':" + below + "}", answer -> {
+            if (isInterrupted(answer.json())) {
+                LongStream.range(purgeDone, below).forEach(uncounted::add);
+            }
+            purgeDone = answer.json().has("error") ? purgeDone : Math.max(purgeDone, below);
+        });
+    }
+
+    /** Whether this answer is the first to tell that the store has failed. The changes after it are refused before they begin. */
+    private boolean isInterrupted(JsonNode answer) {
+        int code = answer.at("/error/err_code").asInt(0);
+        boolean isInDoubt = code == 10008
+                && !world.faults.isEmpty()
+                && world.faults.get(world.faults.size() - 1).contains(kind + "' accepts no more messages");
+        boolean isFirst = !hasStoreFailed && (code == 10077 || isInDoubt);
+        hasStoreFailed = code != 0 && (hasStoreFailed || isFirst);
+        return isFirst;
     }
 
     private void getEverywhere() {
@@ -220,24 +253,90 @@ final class Ledger {
         });
     }
 
-    private void pull() {
-        Set<Long> confirmedBefore = Set.copyOf(confirmed);
-        client.ask("$JS.API.CONSUMER.MSG.NEXT." + kind + ".c", List.of(), "{'batch':3,'no_wait':true}", delivery -> {
+    private void pull(int batch, LongPredicate isHandled) {
+        DeliveryCheck.Moment asked = deliveries.now();
+        String request = "{'batch':" + batch + ",'no_wait':true}";
+        client.ask("$JS.API.CONSUMER.MSG.NEXT." + kind + ".c", List.of(), request, delivery -> {
             if (!delivery.reply().isEmpty()) {
-                long sequence = Long.parseLong(delivery.reply().split("\\.")[5]);
+                long sequence = DeliveryCheck.sequenceOf(delivery.reply());
                 learn(sequence, delivery.payload());
-                require(
-                        !confirmedBefore.contains(sequence),
-                        sequence + " came again after its acknowledgement was confirmed");
-                handled.add(sequence);
-                world.at(
-                        world.soon(20),
-                        () -> client.ask(delivery.reply(), List.of(), "+ACK", answer -> confirm(sequence)));
+                deliveries.delivered(sequence, asked, repeat -> require(false, repeat));
+                if (isHandled.test(sequence)) {
+                    acknowledge(sequence, delivery.reply());
+                } else {
+                    leftPending.merge(sequence, 1, Integer::sum);
+                }
             }
         });
     }
 
+    private void acknowledge(long sequence, String ack) {
+        handled.add(sequence);
+        world.at(world.soon(20), () -> client.ask(ack, List.of(), "+ACK", answer -> confirm(sequence)));
+    }
+
+    /** Publishes until a message is stored, and reads all. Every second message stays pending, so that the audit has some to compare. */
+    void workAfterFaults() {
+        if (!hasStoredAfterFaults) {
+            String text = "message-" + sent.size() + ';';
+            sent.add(text);
+            client.ask(kind.name(), List.of("Nats-Msg-Id: " + text), text, answer -> {
+                long sequence =
+                        answer.hasStatus(503) ? 0 : answer.json().path("seq").asLong(0);
+                learn(sequence, text);
+                hasStoredAfterFaults |= sequence > 0;
+            });
+        }
+        pull(1_000, sequence -> sequence % 2 == 0);
+    }
+
+    /** The stream takes a message. Its consumer delivers each one that has to be there, and again those that stay unacknowledged. */
+    void awaitProgress(Deadline deadline) {
+        deadline.await("a new message in " + kind, () -> hasStoredAfterFaults);
+        deadline.await(
+                () -> "the delivery of " + undelivered() + " of " + kind,
+                () -> undelivered().isEmpty());
+        deadline.await(() -> "the messages whose acks were lost: " + consumerInfo(), () -> {
+            JsonNode info = consumerInfo();
+            return info.path("num_pending").asInt() == 0
+                    && info.path("num_ack_pending").asInt() <= leftPending.size();
+        });
+    }
+
+    private List<Long> undelivered() {
+        return known.keySet().stream()
+                .filter(sequence -> mustStay(sequence) && !handled.contains(sequence))
+                .filter(sequence -> leftPending.getOrDefault(sequence, 0) < 2)
+                .toList();
+    }
+
+    void finishAll() {
+        pull(1_000, any -> true);
+    }
+
+    /** All that was pending comes again, and a work queue ends empty. */
+    void awaitIdleConsumer(Deadline deadline) {
+        deadline.await(() -> "an idle consumer: " + consumerInfo(), () -> {
+            JsonNode info = consumerInfo();
+            return info.path("num_pending").asInt()
+                            + info.path("num_ack_pending").asInt()
+                    == 0;
+        });
+        deadline.await(
+                "an empty queue",
+                () -> kind != Kind.QUEUE || state().path("messages").asInt() == 0);
+    }
+
+    private JsonNode consumerInfo() {
+        return client.insist("CONSUMER.INFO." + kind + ".c", "", any -> true);
+    }
+
+    private JsonNode state() {
+        return client.insist("STREAM.INFO." + kind, "", any -> true).path("state");
+    }
+
     private void confirm(long sequence) {
+        deliveries.confirmed(sequence);
         confirmed.add(sequence);
         if (mustStay(sequence) && (kind != Kind.REGISTER || sent.indexOf(known.get(sequence)) == sent.size() - 1)) {
             confirmedInTime.add(sequence);
@@ -249,9 +348,7 @@ final class Ledger {
      * confirmation has arrived, so the balance is exact only for the consumer that nobody reads.
      */
     private void checkBalance(Set<Long> held, JsonNode consumer) {
-        long last = client.insist("STREAM.INFO." + kind, "", any -> true)
-                .at("/state/last_seq")
-                .asLong();
+        long last = state().path("last_seq").asLong();
         List<Long> gone = LongStream.rangeClosed(1, last)
                 .boxed()
                 .filter(sequence -> !held.contains(sequence))
@@ -260,18 +357,23 @@ final class Ledger {
                 .as("what the consumer of %s has missed", kind)
                 .isBetween(
                         gone.stream()
-                                .filter(sequence -> !handled.contains(sequence))
+                                .filter(sequence -> !handled.contains(sequence) && !uncounted.contains(sequence))
                                 .count(),
                         gone.stream()
                                 .filter(sequence -> kind != Kind.QUEUE && !confirmedInTime.contains(sequence))
                                 .count());
         if (kind != Kind.QUEUE) {
             JsonNode idle = client.insist("CONSUMER.INFO." + kind + ".idle", "", any -> true);
-            assertThat(List.of(
-                            idle.path("num_missed").asInt(0),
-                            idle.path("num_pending").asInt()))
-                    .as("what the idle consumer of %s has missed and has pending", kind)
-                    .containsExactly(gone.size(), held.size());
+            assertThat(idle.path("num_missed").asLong(0))
+                    .as("what the idle consumer of %s has missed", kind)
+                    .isBetween(
+                            gone.stream()
+                                    .filter(sequence -> !uncounted.contains(sequence))
+                                    .count(),
+                            (long) gone.size());
+            assertThat(idle.path("num_pending").asInt())
+                    .as("what the idle consumer of %s has pending", kind)
+                    .isEqualTo(held.size());
         }
     }
 
@@ -290,14 +392,12 @@ final class Ledger {
         held.forEach((sequence, text) -> require(
                 !text.matches("batch-.*-1") || text.replaceAll("1$", "" + BATCH).equals(held.get(sequence + BATCH - 1)),
                 "half of " + text));
-        JsonNode consumer = client.insist("CONSUMER.INFO." + kind + ".c", "", any -> true);
+        JsonNode consumer = consumerInfo();
         long floor = consumer.at("/ack_floor/stream_seq").asLong();
         assertThat(handled)
                 .as("what the consumer of %s has passed", kind)
                 .containsAll(held.headMap(floor + 1).keySet());
-        if (!world.hasInterruptedChange) { // a store that has failed cannot log its last counts
-            checkBalance(held.keySet(), consumer);
-        }
+        checkBalance(held.keySet(), consumer);
         return held + " " + consumer.path("missed") + " " + floor + " " + consumer.at("/delivered/stream_seq") + " "
                 + consumer.get("num_ack_pending");
     }

@@ -2,8 +2,11 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.engine.Deadline;
+import dev.natsbroker.broker.jetstream.engine.DeliveryCheck;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -11,7 +14,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import tools.jackson.databind.JsonNode;
 
-/** Faults that are not whole: while a majority can write, each request succeeds within a bound that follows from the time of a sync. */
+/**
+ * Faults that are not whole: while a majority can write, each request succeeds within a bound that follows from the time of a sync. However
+ * often a message was sent, each replica has it once, and a consumer delivers it once.
+ */
 @Tag("full")
 class ProgressSimulationTest {
 
@@ -69,6 +75,7 @@ class ProgressSimulationTest {
         publish(fault);
 
         assertComplete();
+        assertDeliveredOnce();
         assertThat(world.faults)
                 .filteredOn(line -> fault != Fault.READ_ONLY_DISK || !line.startsWith(victim.name))
                 .isEmpty();
@@ -154,6 +161,21 @@ class ProgressSimulationTest {
                             hasSucceeded.compareAndSet(false, !answer.hasStatus(503) && isSuccess.test(answer.json())));
             world.runUntil(CLIENT_RETRY, hasSucceeded::get);
         }
+    }
+
+    private void assertDeliveredOnce() {
+        List<Long> delivered = new ArrayList<>();
+        Deadline deadline = new Deadline(FAILOVER, world::nanoTime, () -> {
+            group.client.ask("$JS.API.CONSUMER.MSG.NEXT.s.c", List.of(), "{'batch':1000,'no_wait':true}", answer -> {
+                if (!answer.reply().isEmpty()) {
+                    delivered.add(DeliveryCheck.sequenceOf(answer.reply()));
+                }
+            });
+            world.runFor(CLIENT_RETRY);
+        });
+        deadline.await("the delivery of the last message", () -> delivered.contains((long) published));
+        assertThat(delivered)
+                .isEqualTo(LongStream.rangeClosed(1, published).boxed().toList());
     }
 
     private void assertComplete() {

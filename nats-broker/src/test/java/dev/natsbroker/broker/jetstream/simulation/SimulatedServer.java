@@ -508,7 +508,6 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     @Override
     public void write(Level level, String text) {
         if (isAlive() && text.contains("JetStream")) {
-            world.hasInterruptedChange |= level == Level.FATAL && text.contains("Cannot read");
             world.tell(name + " " + level + " " + text);
             if (level == Level.ERROR
                     || level == Level.FATAL

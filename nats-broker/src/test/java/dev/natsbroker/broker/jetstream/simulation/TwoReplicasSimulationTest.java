@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.engine.Deadline;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,12 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Histories of streams with two replicas: one disk after the other is lost while messages are published, streams step down or are scaled, and
- * servers crash in the middle of the recovery. Nothing that was acknowledged may be lost.
+ * servers crash in the middle of the recovery. Nothing that was acknowledged may be lost, nothing is stored twice, and after the last
+ * fault each stream takes messages again by itself.
  */
 @Tag("full")
 class TwoReplicasSimulationTest {
@@ -27,18 +29,16 @@ class TwoReplicasSimulationTest {
     /** The texts of each stream's acknowledged messages, by their sequences. */
     private final Map<String, Map<Long, String>> acknowledged = new TreeMap<>();
 
+    /** The number of each stream's latest acknowledged message. */
+    private final Map<String, Integer> latestAcknowledged = new TreeMap<>();
+
     private final List<String> doubled = new ArrayList<>();
     private ClusterSimulation cluster;
     private World world;
     private SimulatedClient client;
     private int published;
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("test.seeds", 8));
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Sweep(8)
     void shouldLoseNothingThatWasAcknowledged(long seed) {
         cluster = new ClusterSimulation(seed, List.of(2, 3)).found();
         world = cluster.world;
@@ -61,15 +61,35 @@ class TwoReplicasSimulationTest {
                             : cluster.emptyDisk(victim));
             work(true);
         }
+        awaitProgress();
         settle();
 
         assertThat(doubled).isEmpty();
         assertThat(world.faults).isEmpty();
         assertThat(acknowledged).containsOnlyKeys(STREAMS);
-        acknowledged.forEach(
-                (stream, messages) -> messages.forEach((sequence, text) -> assertThat(stored(stream, sequence))
-                        .as("%s %d", stream, sequence)
-                        .isEqualTo(text)));
+        acknowledged.forEach((stream, messages) -> {
+            Map<Long, String> stored = contentsOf(stream);
+            assertThat(stored).as(stream).containsAllEntriesOf(messages);
+            assertThat(stored.values()).as(stream).doesNotHaveDuplicates();
+        });
+    }
+
+    /** Before {@link #settle}, whose update might set something in motion. */
+    private void awaitProgress() {
+        Deadline deadline = new Deadline(Deadline.USUAL, world::nanoTime, () -> {
+            STREAMS.forEach(this::publish);
+            world.runFor(Duration.ofSeconds(1));
+        });
+        int earlier = published;
+        for (String stream : STREAMS) {
+            deadline.await("a new message in " + stream, () -> latestAcknowledged.getOrDefault(stream, 0) > earlier);
+            deadline.await("the replicas of " + stream, () -> {
+                JsonNode servers =
+                        client.insist("STREAM.INFO." + stream, "", any -> true).path("cluster");
+                return !servers.has("desired")
+                        && servers.findValues("current").stream().allMatch(JsonNode::asBoolean);
+            });
+        }
     }
 
     private static String config(String stream, int replicas) {
@@ -115,10 +135,12 @@ class TwoReplicasSimulationTest {
     }
 
     private void publish(String stream) {
-        String text = "message-" + ++published;
+        int number = ++published;
+        String text = "message-" + number;
         client.ask(stream, List.of(), text, answer -> {
             long sequence =
                     answer.hasStatus(503) ? 0 : answer.json().path("seq").asLong(0);
+            latestAcknowledged.merge(stream, sequence > 0 ? number : 0, Math::max);
             if (sequence > 0
                     && acknowledged
                                     .computeIfAbsent(stream, name -> new TreeMap<>())
@@ -127,6 +149,15 @@ class TwoReplicasSimulationTest {
                 doubled.add(stream + ' ' + sequence);
             }
         });
+    }
+
+    private Map<Long, String> contentsOf(String stream) {
+        long last = client.insist("STREAM.INFO." + stream, "", any -> true)
+                .at("/state/last_seq")
+                .asLong();
+        Map<Long, String> contents = new TreeMap<>();
+        LongStream.rangeClosed(1, last).forEach(sequence -> contents.put(sequence, stored(stream, sequence)));
+        return contents;
     }
 
     private String stored(String stream, long sequence) {

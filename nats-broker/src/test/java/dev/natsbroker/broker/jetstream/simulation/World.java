@@ -53,9 +53,6 @@ final class World implements ClusterClock {
     final List<String> story = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
 
-    /** Whether a failed read has stopped the only replica of a stream in the middle of a change. */
-    boolean hasInterruptedChange;
-
     /** A server draws from these after how much log it writes a checkpoint. */
     List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
 
