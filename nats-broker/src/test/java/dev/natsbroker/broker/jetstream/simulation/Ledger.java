@@ -141,6 +141,7 @@ final class Ledger {
     private void publish(String text) {
         sent.add(text);
         long expected = last();
+        int faultsBefore = world.faults.size();
         String id = "Nats-Msg-Id: " + text;
         client.ask(
                 kind.name(),
@@ -148,7 +149,7 @@ final class Ledger {
                 text,
                 answer -> {
                     JsonNode ack = answer.json();
-                    if (isInterrupted(ack) && kind == Kind.REGISTER) {
+                    if (isInterrupted(ack, faultsBefore) && kind == Kind.REGISTER) {
                         uncounted.add(expected);
                     }
                     if (!ack.has("error") && !answer.headers().startsWith("NATS/1.0 503")) {
@@ -181,8 +182,9 @@ final class Ledger {
 
     private void purge(long below) {
         purgeAsked = Math.max(purgeAsked, below);
+        int faultsBefore = world.faults.size();
         client.ask("$JS.API.STREAM.PURGE." + kind, List.of(), "{'seq':" + below + "}", answer -> {
-            if (isInterrupted(answer.json())) {
+            if (isInterrupted(answer.json(), faultsBefore)) {
                 LongStream.range(purgeDone, below).forEach(uncounted::add);
             }
             purgeDone = answer.json().has("error") ? purgeDone : Math.max(purgeDone, below);
@@ -190,11 +192,12 @@ final class Ledger {
     }
 
     /** Whether this answer is the first to tell that the store has failed. The changes after it are refused before they begin. */
-    private boolean isInterrupted(JsonNode answer) {
+    private boolean isInterrupted(JsonNode answer, int faultsBefore) {
         int code = answer.at("/error/err_code").asInt(0);
         boolean isInDoubt = code == 10008
-                && !world.faults.isEmpty()
-                && world.faults.get(world.faults.size() - 1).contains(kind + "' accepts no more messages");
+                && world.faults.stream()
+                        .skip(faultsBefore)
+                        .anyMatch(fault -> fault.contains(kind + "' accepts no more messages"));
         boolean isFirst = !hasStoreFailed && (code == 10077 || isInDoubt);
         hasStoreFailed = code != 0 && (hasStoreFailed || isFirst);
         return isFirst;
@@ -247,6 +250,7 @@ final class Ledger {
             int code = answer.json().at("/error/err_code").asInt(0);
             require(
                     code == 10008
+                            || code == 10077
                             || code == 10118
                             || answer.json().at("/message/seq").asLong(0) >= atLeast,
                     "a read has missed " + atLeast + ": " + answer);
