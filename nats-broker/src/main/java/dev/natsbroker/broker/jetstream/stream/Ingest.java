@@ -121,16 +121,19 @@ final class Ingest implements Intake {
     /** As {@link #store(IncomingMessage)}, for a message of which the checks have found whether it is retained. */
     long store(IncomingMessage message, boolean isRetained) {
         boolean isGrouped = beginRollup(message);
+        long sequence;
         try {
-            long sequence = append(message, isRetained);
+            sequence = append(message, isRetained);
             if (sequence > 0) {
                 applyEffects(sequence, message, isRetained);
-                completeRollup(isGrouped);
             }
-            return sequence;
         } finally {
             endRollup(isGrouped);
         }
+        if (isGrouped && sequence > 0) {
+            commit.requireCompleteGroup();
+        }
+        return sequence;
     }
 
     /** No recovery repeats a roll-up, so a crash must leave both the message and its purge, or neither. */
@@ -140,12 +143,6 @@ final class Ingest implements Intake {
             store.beginGroup();
         }
         return isGrouped;
-    }
-
-    private void completeRollup(boolean isGrouped) {
-        if (isGrouped) {
-            commit.requireCompleteGroup();
-        }
     }
 
     private void endRollup(boolean isGrouped) {
@@ -262,12 +259,12 @@ final class Ingest implements Intake {
             if (sequence > 0) {
                 marker.lastOfSubject(expired); // subscribers of the republished subject detect gaps by it
                 applyEffects(sequence, marker, isRetained(marker));
-                commit.requireCompleteGroup();
             }
         } finally {
             store.endGroup();
         }
         if (sequence > 0) {
+            commit.requireCompleteGroup();
             acknowledge(sequence, marker);
         }
     }
@@ -289,9 +286,11 @@ final class Ingest implements Intake {
         try {
             appendAndNotify(target);
             effects.mirrored(sequence, message);
-            completeRollup(isGrouped);
         } finally {
             endRollup(isGrouped);
+        }
+        if (isGrouped) {
+            commit.requireCompleteGroup();
         }
         commit.advanced(sequence);
     }

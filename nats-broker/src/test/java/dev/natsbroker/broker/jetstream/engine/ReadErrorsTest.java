@@ -137,6 +137,23 @@ class ReadErrorsTest {
         assertThat(stream.api("STREAM.INFO.S", "")).contains("\"messages\":1,");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",'persist_mode':'async'"})
+    void shouldConfirmOnlyTheDuplicatesThatSurviveAFailedRollUp(String mode) throws IOException {
+        ColdStream stream = filled(",'allow_rollup_hdrs':true" + mode);
+        String rollUp = "Nats-Rollup: sub\r\nNats-Msg-Id: sum";
+        stream.ask("s.new", "Nats-Msg-Id: new", "kept");
+        failReads(stream);
+        assertThat(stream.ask("s.*", rollUp, "sum")).contains("10077");
+
+        assertThat(stream.ask("s.*", rollUp, "sum")).contains("10077");
+        assertThat(stream.ask("s.new", "Nats-Msg-Id: new", "kept")).contains("\"seq\":61", "duplicate");
+
+        stream.disk.failAllReads(false);
+        stream.pass(10);
+        assertThat(stream.ask("s.*", rollUp, "sum")).contains("\"seq\":62").doesNotContain("duplicate");
+    }
+
     @Test
     void shouldCreateNoConsumerWhoseStartItCannotFind() throws IOException {
         ColdStream stream = filled("");

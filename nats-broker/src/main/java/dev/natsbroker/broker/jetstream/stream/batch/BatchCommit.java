@@ -134,10 +134,10 @@ final class BatchCommit {
                 return 0;
             }
             ingest.applyEffects(batch.messages, this::showStored);
-            commit.requireCompleteGroup();
         } finally {
             store.endGroup();
         }
+        commit.requireCompleteGroup();
         return store.lastSequence();
     }
 

@@ -139,6 +139,10 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         if (length == 0 || context.config().noAck()) {
             return;
         }
+        if (mayBeDiscarded(original)) {
+            refusedAtOnce(failure(), reply, offset, length);
+            return;
+        }
         long position = store.position();
         // A batch that did not fit leaves sequences after the last message, and no later write may come to make them
         // durable.
@@ -210,7 +214,9 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     /** Acknowledges {@code sequence} with further fields, once all that was stored so far is durable. */
     public void answered(long sequence, String furtherFields, byte[] reply, int offset, int length) {
-        if (length > 0 && !context.config().noAck()) {
+        if (mayBeDiscarded(sequence)) {
+            refusedAtOnce(failure(), reply, offset, length);
+        } else if (length > 0 && !context.config().noAck()) {
             byte[] copy = Arrays.copyOfRange(reply, offset, offset + length);
             answerWhenDurable(() -> acks.stored(sequence, furtherFields, copy, 0, copy.length), copy);
         }
@@ -274,13 +280,18 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     /**
-     * Called at the end of a group of changes. A recovery discards a group in which the store has failed, so none of it may be acknowledged,
+     * Called after the end of a group of changes. A recovery discards a group in which the store has failed, so none of it may be acknowledged,
      * although a roll-up or a consumer keeps such a failure to itself.
      */
     public void requireCompleteGroup() {
         if (store.hasFailed()) {
             throw new JetStreamException(failure());
         }
+    }
+
+    /** The journal still syncs the entries of such a group, so to wait for that would prove nothing. */
+    private boolean mayBeDiscarded(long sequence) {
+        return sequence > committed && store.hasFailed();
     }
 
     /** The error for a message that has found no space. */
