@@ -346,7 +346,10 @@ final class Delivery {
             return End.STALLED;
         }
         if (order != null) {
-            return peekDeferred(order) ? null : peekAdmitted(order);
+            if (peekDeferred(order)) {
+                return null;
+            }
+            return order.awaitsRedriven() ? End.STALLED : peekAdmitted(order);
         }
         if (!context.heap.admitsPending()) {
             return awaitHeap();

@@ -303,6 +303,11 @@ final class KeyOrder {
         return NONE;
     }
 
+    /** After {@link #nextReady} has found none: whether the next one waits for its redrive to be durable. No new message may overtake it. */
+    boolean awaitsRedriven() {
+        return !ready.isEmpty();
+    }
+
     private void settle(int entry) {
         context.withheld.remove(pending.sequence(entry));
         if (rules.length == 0) {
