@@ -89,5 +89,5 @@ inputs_of() {
     own+=(".ci/check-$1")
   fi
   # shellcheck disable=SC2086 # lists of modules
-  printf '%s\n' "${own[@]}" $tested $(class_path_inputs $tested $used) ${tested:+.ci/fetch-nats-server} .ci/lib .mvn pom.xml
+  printf '%s\n' "${own[@]}" $tested $(class_path_inputs $tested $used) ${tested:+.ci/fetch-nats-server} .ci/lib .mvn pom.xml LICENSE
 }

@@ -3,7 +3,7 @@
 
 # Sets released to a checkout of the commit $1.
 check_out_release() {
-  released=$cache/checkouts/$1
+  released=$(realpath -m "$cache/checkouts/$1") # as Maven writes it into class paths
   mkdir -p "$cache/checkouts"
   exec 8>"$released.lock"
   flock -n 8 || fail "another run uses $released: wait for it to end"

@@ -13,9 +13,13 @@ import java.util.regex.Pattern;
  */
 final class Linkage {
     // These match text, because an assertion that expects another exception has the error only in its message.
-    private static final Pattern CHANGED_MEMBER = Pattern.compile(
-            "java\\.lang\\.(NoSuchMethod|AbstractMethod|IllegalAccess|Instantiation|IncompatibleClassChange)Error: .*dev\\.natsbroker\\..*");
-    /** Before JDK 21, its message does not name the class. */
+    private static final Pattern CHANGED_MEMBER = Pattern.compile("java\\.lang\\.(?:"
+            + "NoSuchMethodError: '(?:\\S+ )?"
+            + "|AbstractMethodError: .* of (?:interface|abstract class) "
+            + "|IllegalAccessError: .* to access .*"
+            + "|(?:Instantiation|IncompatibleClassChange)Error: .*"
+            + ")dev\\.natsbroker\\..*");
+    /** Before JDK 21, its message does not name the class, so any field counts. */
     private static final Pattern MISSING_FIELD =
             Pattern.compile("java\\.lang\\.NoSuchFieldError: .*(?=\\s+at dev\\.natsbroker\\.)");
 

@@ -39,7 +39,7 @@ class ReleasedTestRunnerTest {
             class FixtureTest { @BeforeAll static void reset() { Counter.reset(); } @Test void one() {} @Test void two() {} }
             class SignatureTest { @Test void one() {} void use(Removed removed) {} }
             class TiersTest { @Test void quick() {} @Tag("full") @RepeatedTest(2) void slow() {} }
-            class LibraryTest { @Test void shouldCall() { throw new NoSuchMethodError("io.nats.client.Options.gone()"); } }
+            class LibraryTest { @Test void shouldCall() { throw new NoSuchMethodError("'void io.nats.client.Options.gone(dev.natsbroker.A)'"); } }
             class BrokenSetUpTest { @BeforeAll static void fail() { throw new AssertionError("no start"); } @Test void one() {} }
             """;
     private static final String TODAY =
@@ -70,7 +70,6 @@ class ReleasedTestRunnerTest {
     void shouldRunAllThatStillLinksAndCountTheRest() throws IOException {
         Verdict verdict = run(List.of(), "SignatureTest", "FixtureTest", "PartlyLinkedTest");
 
-        assertThat(verdict.passed()).isTrue();
         assertThat(verdict.lines())
                 .startsWith("1 ran, 0 objected, 0 excused, 7 no longer link, 1 skipped")
                 .anyMatch(line -> line.matches(" {2}not linked \\(4\\): .*Counter.reset.*"));
@@ -83,8 +82,9 @@ class ReleasedTestRunnerTest {
     }
 
     @Test
-    void shouldNotPassIfNothingLinks() throws IOException {
-        assertThat(run(List.of(), "FixtureTest").passed()).isFalse();
+    void shouldPassUnlessMostTestsNoLongerLink() throws IOException {
+        assertThat(run(List.of(), "SoundTest", "SignatureTest").passed()).isTrue();
+        assertThat(run(List.of(), "SoundTest", "FixtureTest").passed()).isFalse();
     }
 
     @Test

@@ -16,7 +16,7 @@ record Verdict(List<Outcome> outcomes, Excuses excuses) {
     private static final int DETAIL_LENGTH_MAX = 300;
 
     boolean passed() {
-        return objections().isEmpty() && needlessExcuses().isEmpty() && !provesNothing();
+        return objections().isEmpty() && needlessExcuses().isEmpty() && !provesLittle();
     }
 
     /** The counts, and then what needs attention. */
@@ -34,8 +34,8 @@ record Verdict(List<Outcome> outcomes, Excuses excuses) {
                 .forEach((link, tests) -> lines.add("  not linked (" + tests + "): " + shortened(link)));
         objections().forEach(each -> lines.add("  OBJECTS " + each.test() + ": " + shortened(each.detail())));
         needlessExcuses().forEach(test -> lines.add("  NEEDLESS EXCUSE " + test + " passes: remove its line"));
-        if (provesNothing()) {
-            lines.add("  NO TEST LINKS: keep a bridge for what their fixtures use");
+        if (provesLittle()) {
+            lines.add("  MOST TESTS NO LONGER LINK: keep a bridge for what their fixtures use");
         }
         return lines;
     }
@@ -54,8 +54,8 @@ record Verdict(List<Outcome> outcomes, Excuses excuses) {
                 .toList();
     }
 
-    private boolean provesNothing() {
-        return ran() == 0 && count(Kind.UNLINKED) > 0;
+    private boolean provesLittle() {
+        return count(Kind.UNLINKED) > ran();
     }
 
     private long ran() {
