@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.option.Option;
+import dev.natsbroker.broker.jetstream.engine.AssetHeap;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.io.IOException;
@@ -91,11 +92,18 @@ class OptionsInUseTest {
 
     @Test
     void shouldReadEachFieldOfAStreamAndOfAConsumerOutsideTheirChecks() {
-        List<String> passive = List.of(JETSTREAM + ".model", JETSTREAM + ".rules", PackageTable.BASE + ".monitoring");
+        // The heap estimate measures a field whether or not anything acts on it.
+        List<String> passive = List.of(
+                JETSTREAM + ".model",
+                JETSTREAM + ".rules",
+                PackageTable.BASE + ".monitoring",
+                AssetHeap.class.getName());
 
-        assertThat(unreadBelow(StreamConfig.class, passive)).isEmpty();
-        // Consumers read the limit through ParallelKeys, which also knows its metadata key.
-        assertThat(unreadBelow(ConsumerConfig.class, passive)).containsExactly("ConsumerConfig.maxAckPending");
+        // A description is only there to be shown.
+        assertThat(unreadBelow(StreamConfig.class, passive)).containsExactly("StreamConfig.description");
+        // Consumers read the limits through ParallelKeys and SubjectLimitRules, which also know their metadata keys.
+        assertThat(unreadBelow(ConsumerConfig.class, passive))
+                .containsExactly("ConsumerConfig.maxAckPending", "ConsumerConfig.maxAckPendingPerSubject");
     }
 
     @Test
@@ -118,7 +126,7 @@ class OptionsInUseTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The components of {@code root} and of the records in it that only the {@code passive} packages read. */
+    /** The components of {@code root} and of the records in it that only the {@code passive} packages and classes read. */
     private static Set<String> unreadBelow(Class<?> root, List<String> passive) {
         Set<Class<?>> records = new HashSet<>();
         collect(root, records);
@@ -152,7 +160,7 @@ class OptionsInUseTest {
                 .filter(method -> !method.getRawReturnType().equals(record)
                         && !method.getName().matches("toBuilder|toString|equals|hashCode"))
                 .flatMap(method -> method.getAccessesToSelf().stream())
-                .map(access -> access.getOriginOwner().getPackageName())
+                .map(access -> access.getOriginOwner().getName())
                 .anyMatch(reader -> passive.stream().noneMatch(reader::startsWith));
     }
 }
