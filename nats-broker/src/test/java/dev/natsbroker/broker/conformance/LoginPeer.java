@@ -41,7 +41,7 @@ final class LoginPeer implements AutoCloseable {
             peer.socket.startTlsIf(withTls);
             peer.socket.upgrade(port.isLeaf() ? "/leafnode" : "/");
         }
-        peer.info = new JsonMapper()
+        peer.info = JsonMapper.shared()
                 .readTree(Objects.requireNonNull(peer.readLine()).substring("INFO ".length()));
         peer.socket.startTlsIf(withTls && !port.isWebSocket());
         return peer;

@@ -133,10 +133,14 @@ enum LoginSetup {
         return "accounts { A { users: [ " + ofA + " ] }, B { users: [ " + ofB + " ] } }\n";
     }
 
-    /** @param check {@code verify} or {@code verify_and_map} */
+    /**
+     * With an EC key, because RSA makes each handshake slow without the optimizing compiler.
+     *
+     * @param check {@code verify} or {@code verify_and_map}
+     */
     static String tls(String check) {
-        return "tls { " + check + ": true, timeout: 20, cert_file: '" + TlsFiles.path("server-rsa.pem")
-                + "', key_file: '" + TlsFiles.path("server-rsa-key.pem") + "', ca_file: '" + TlsFiles.path("ca.pem")
+        return "tls { " + check + ": true, timeout: 20, cert_file: '" + TlsFiles.path("server-ec.pem")
+                + "', key_file: '" + TlsFiles.path("server-ec-key.pem") + "', ca_file: '" + TlsFiles.path("ca.pem")
                 + "' }";
     }
 

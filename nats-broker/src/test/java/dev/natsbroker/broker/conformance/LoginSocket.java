@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 /** The bytes of a connection, below which there may be TLS and WebSocket frames. Blocking; used by one thread. */
 final class LoginSocket implements AutoCloseable {
     private Socket socket;
+    private DataInputStream in;
     private boolean isWebSocket;
     /** What is left of the WebSocket frame that is being read. */
     private int leftOfFrame;
@@ -22,6 +24,11 @@ final class LoginSocket implements AutoCloseable {
         this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(Await.LIMIT_MILLIS);
         socket.setTcpNoDelay(true);
+        this.in = inputOf(socket);
+    }
+
+    private static DataInputStream inputOf(Socket socket) throws IOException {
+        return new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     }
 
     /** Shows the certificate {@code client}. */
@@ -30,6 +37,7 @@ final class LoginSocket implements AutoCloseable {
             socket = TlsFiles.client("client")
                     .getSocketFactory()
                     .createSocket(socket, "localhost", socket.getPort(), true);
+            in = inputOf(socket);
         }
     }
 
@@ -38,7 +46,7 @@ final class LoginSocket implements AutoCloseable {
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         StringBuilder answer = new StringBuilder();
         while (answer.indexOf("\r\n\r\n") < 0) {
-            answer.append((char) new DataInputStream(socket.getInputStream()).readUnsignedByte());
+            answer.append((char) in.readUnsignedByte());
         }
         assertThat(answer).startsWith("HTTP/1.1 101");
         isWebSocket = true;
@@ -58,7 +66,6 @@ final class LoginSocket implements AutoCloseable {
 
     /** @throws EOFException at the end of the connection */
     int readByte() throws IOException {
-        DataInputStream in = new DataInputStream(socket.getInputStream());
         while (isWebSocket && leftOfFrame == 0) {
             if ((in.readUnsignedByte() & 0xf) == WebSocketClient.CLOSE) {
                 throw new EOFException();

@@ -13,8 +13,11 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The certificates of {@code src/test/resources/tls}, for servers and clients. */
 public final class TlsFiles {
+    /** A key store derives a key from its password at each use, which costs far more than a handshake. */
+    private static final Map<String, KeyManagerFactory> CLIENT_KEYS = new HashMap<>();
+
     private TlsFiles() {}
 
     public static Path path(String name) {
@@ -71,11 +77,20 @@ public final class TlsFiles {
     public static SSLContext client(@Nullable String name) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(name == null ? null : keys(name).getKeyManagers(), trust().getTrustManagers(), null);
+            context.init(name == null ? null : clientKeys(name), trust().getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static synchronized KeyManager[] clientKeys(String name) throws GeneralSecurityException, IOException {
+        KeyManagerFactory keys = CLIENT_KEYS.get(name);
+        if (keys == null) {
+            keys = keys(name);
+            CLIENT_KEYS.put(name, keys);
+        }
+        return keys.getKeyManagers();
     }
 
     /** A client without a certificate that counts how often it verifies one, which it does not when it resumes a session. */
