@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
  * others: a number, a range such as {@code 1..10000}, or {@code random}.
  */
 public final class Seeds {
-    private static final String PROPERTY = "test.seed";
+    static final String PROPERTY = "test.seed";
     private static final long FIXED = 20_261_125;
 
     private Seeds() {}
@@ -19,6 +19,15 @@ public final class Seeds {
     public static long chosen() {
         String wanted = System.getProperty(PROPERTY);
         return wanted == null ? FIXED : parse(wanted).findFirst().orElseThrow();
+    }
+
+    /** The seed of a test in a {@link Seeded} class: {@code usual}, unless another is wanted. */
+    public static long or(long usual) {
+        String wanted = System.getProperty(PROPERTY);
+        if (wanted != null && !wanted.matches("-?\\d+")) {
+            throw new IllegalStateException(PROPERTY + " is \"" + wanted + "\": annotate the test class with @Seeded");
+        }
+        return wanted == null ? usual : Long.parseLong(wanted);
     }
 
     /** The seeds of a sweep: {@code count} of them in the full tier, else only the first. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Streams that a server had before its cluster was founded. */
+@Seeded
 class AdoptionTest {
 
     private static final int STREAMS = 30;
@@ -19,7 +22,7 @@ class AdoptionTest {
     /** The catalog is late, so that the server asks its streams for their definitions again. Their entries arrive before they have answered. */
     @Test
     void shouldNotTakeItsOwnEntryForAnotherStream() throws IOException {
-        ClusterSimulation cluster = new ClusterSimulation(1, List.of(3)).found();
+        ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3)).found();
         World world = cluster.world;
         for (int i = 0; i < STREAMS; i++) {
             cluster.client.insist("STREAM.CREATE.s" + i, "{'name':'s" + i + "'}", any -> true);

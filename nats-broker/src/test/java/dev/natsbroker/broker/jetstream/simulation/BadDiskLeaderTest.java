@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.vitals.BadDisks;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,8 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** A leader whose disk is slow or fails hands over, if that helps. */
 @Tag("full")
+@Seeded
 class BadDiskLeaderTest {
-    private final SpreadStreams streams = new SpreadStreams(1, 3, 3);
+    private final SpreadStreams streams = new SpreadStreams(Seeds.or(1), 3, 3);
     private final World world = streams.world;
 
     @BeforeEach

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,11 +17,12 @@ import org.junit.jupiter.api.Test;
 
 /** A stream that is flooded, or has much to repair, gets its share of a group and no more. */
 @Tag("full")
+@Seeded
 class BusyNeighbourTest {
     private static final int FLOOD = 64;
     private static final String LARGE = "x".repeat(64 << 10);
 
-    private final SharedGroup group = new SharedGroup(1, 3, 1 << 20);
+    private final SharedGroup group = new SharedGroup(Seeds.or(1), 3, 1 << 20);
     private final World world = group.world;
     private final List<SimulatedClient.Heard> answers = new ArrayList<>();
 

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,9 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** What a returning server tells its operator. */
 @Tag("full")
+@Seeded
 class CatchUpStatusTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(761, List.of(3));
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3));
     private final World world = cluster.world;
 
     /** S3 misses more than the others keep in their logs. */

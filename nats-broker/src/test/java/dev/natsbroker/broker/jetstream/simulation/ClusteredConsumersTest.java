@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -10,9 +12,10 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Limits and repeated requests for consumers, as clients of a cluster of nats-servers 2.15.1 see them. */
+@Seeded
 class ClusteredConsumersTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(27);
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(27), List.of(3));
 
     @AfterEach
     void expectNoFaults() {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,9 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** A leader has applied what may never be committed. Once deposed it drops its stores, and loads them from its checkpoint and the log. */
 @Tag("full")
+@Seeded
 class DeposedLeaderTest {
 
-    private final SharedGroup group = new SharedGroup(1, 3, 4_000);
+    private final SharedGroup group = new SharedGroup(Seeds.or(1), 3, 4_000);
     private final World world = group.world;
     private final SimulatedClient client = group.client;
     private final String old = group.leaderOf("s");

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Within a minute, an erased message is in no file and no log of any running server. */
 @Tag("full")
+@Seeded
 class ErasedMessageTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -47,7 +50,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldLeaveTheLogsAloneWithoutErasure() {
-        SharedGroup group = filled(1);
+        SharedGroup group = filled(Seeds.or(1));
 
         group.client.insist("STREAM.MSG.DELETE.s", "{'seq':5,'no_erase':true}", any -> true);
         group.world.runFor(MINUTE.multipliedBy(2));
@@ -57,7 +60,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldLeaveTheLogsAloneWhenAStreamIsDeleted() {
-        SharedGroup group = filled(1);
+        SharedGroup group = filled(Seeds.or(1));
 
         group.client.insist("STREAM.DELETE." + group.neighbour, "", any -> true);
         group.world.runFor(MINUTE.multipliedBy(2));
@@ -67,7 +70,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldEraseInAStreamThatIsDeletedRightAfterwards() {
-        SharedGroup group = filled(1);
+        SharedGroup group = filled(Seeds.or(1));
 
         erase(group, 5);
         group.client.insist("STREAM.DELETE.s", "", any -> true);
@@ -78,7 +81,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldEraseManyInARow() {
-        SharedGroup group = filled(2);
+        SharedGroup group = filled(Seeds.or(2));
 
         for (int sequence = 2; sequence <= 9; sequence++) {
             erase(group, sequence);
@@ -94,7 +97,7 @@ class ErasedMessageTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldEraseWithoutAFollowerWhichFollowsWhenItReturns(boolean isPurgedMeanwhile) {
-        SharedGroup group = filled(3);
+        SharedGroup group = filled(Seeds.or(3));
         group.world.runFor(MINUTE);
         String away = group.followersOf("s").get(0);
         group.world.servers.get(away).kill();
@@ -118,7 +121,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldLeaveNothingThatTheKeyOfAnEncryptedStoreWouldReveal() throws IOException {
-        SharedGroup group = new SharedGroup(9, 3, 1_000, true);
+        SharedGroup group = new SharedGroup(Seeds.or(9), 3, 1_000, true);
         group.fill("s", 1, 10, 200);
         group.world.runFor(MOMENT);
         SimulatedDisk disk = group.world.servers.get("S1").disk;
@@ -135,7 +138,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldStillKnowTheIdOfAnErasedMessageUnderANewLeader() {
-        SharedGroup group = filled(8);
+        SharedGroup group = filled(Seeds.or(8));
         erase(group, 10);
 
         group.lead("s", group.followersOf("s").get(0));
@@ -149,7 +152,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldKeepTheLogForAFollowerThatIsAwayForAMoment() {
-        SharedGroup group = filled(4);
+        SharedGroup group = filled(Seeds.or(4));
         String leader = group.leaderOf("s");
         group.world.servers.get(group.followersOf("s").get(0)).kill();
 
@@ -180,7 +183,7 @@ class ErasedMessageTest {
     /** No entry of its log repeats the erasure. */
     @Test
     void shouldFinishARepairWhoseCheckpointHasNotOverwrittenTheMessage() {
-        SharedGroup group = filled(8);
+        SharedGroup group = filled(Seeds.or(8));
         group.world.runFor(MINUTE);
         String away = group.followersOf("s").get(0);
         group.world.servers.get(away).kill();
@@ -205,7 +208,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldServeAndEraseLaterWhileThereIsNoSpaceToRewriteABlobFile() {
-        SharedGroup group = filled(6);
+        SharedGroup group = filled(Seeds.or(6));
         group.world
                 .servers
                 .values()
@@ -230,7 +233,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldKeepALogThatAMajorityMayNeedAndSaySo() {
-        SharedGroup group = filled(9);
+        SharedGroup group = filled(Seeds.or(9));
         String leader = group.leaderOf("s");
         List<String> followers = group.followersOf("s");
         followers.forEach(server -> group.world.servers.get(server).isLagging = true);
@@ -248,7 +251,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldEraseInTheGroupThatAStepDownHasLeft() {
-        SharedGroup group = filled(5);
+        SharedGroup group = filled(Seeds.or(5));
         String before = group.groupOf("s");
         group.lead("s", group.followersOf("s").get(0));
         assertThat(group.groupOf("s")).isNotEqualTo(before);
@@ -263,7 +266,7 @@ class ErasedMessageTest {
     @ParameterizedTest
     @CsvSource({"1, 3", "3, 1", "3, 4"})
     void shouldEraseAfterAChangeOfReplicas(int before, int after) {
-        MovingStream stream = new MovingStream(6, 2, 200);
+        MovingStream stream = new MovingStream(Seeds.or(6), 2, 200);
         stream.scaleTo(before);
         stream.world.runFor(Duration.ofSeconds(10));
         stream.publish(5);
@@ -280,7 +283,7 @@ class ErasedMessageTest {
 
     /** A move that waits with a copy of all messages. */
     private static MovingStream beingCopied() {
-        MovingStream stream = new MovingStream(7, 8, 10);
+        MovingStream stream = new MovingStream(Seeds.or(7), 8, 10);
         stream.scaleTo(1);
         stream.world.runFor(Duration.ofSeconds(10));
         stream.client.order("STREAM.UPDATE.s", "{'name':'s','num_replicas':3}");

@@ -3,40 +3,36 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** No server returns what has expired while the stream had no leader. There are more messages than one turn of a lane removes. */
-@ParameterizedClass
-@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-        'max_age':600000000000 | Key: value
-        'allow_msg_ttl':true   | Nats-TTL: 10m
-        """)
 @Tag("full")
+@Seeded
 class ExpiredDuringAStopTest {
     private static final int MESSAGES = 1_500;
     private static final String GET = SimulatedClient.DIRECT_GET + "s";
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3)).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final List<Heard> heard = new ArrayList<>();
 
-    @Parameter(0)
-    String setting = "";
+    static Stream<Arguments> expiries() {
+        return Stream.of(
+                Arguments.of("'max_age':600000000000", "Key: value"),
+                Arguments.of("'allow_msg_ttl':true", "Nats-TTL: 10m"));
+    }
 
-    @Parameter(1)
-    String header = "";
-
-    @BeforeEach
-    void fillStream() {
+    private void fillStream(String setting, String header) {
         world.servers.values().forEach(server -> server.clockError = Duration.ZERO);
         client.insist(
                 "STREAM.CREATE.s", "{'name':'s','num_replicas':3,'allow_direct':true," + setting + "}", any -> true);
@@ -51,9 +47,11 @@ class ExpiredDuringAStopTest {
         world.runFor(Duration.ofSeconds(2));
     }
 
-    @Test
-    void shouldServeNothingBeforeTheExpiredMessagesAreRemoved() {
+    @ParameterizedTest
+    @MethodSource("expiries")
+    void shouldServeNothingBeforeTheExpiredMessagesAreRemoved(String setting, String header) {
         // given
+        fillStream(setting, header);
         List<SimulatedServer> servers = List.copyOf(world.servers.values());
         servers.forEach(SimulatedServer::kill);
         world.runFor(Duration.ofHours(1));
@@ -92,9 +90,11 @@ class ExpiredDuringAStopTest {
         client.ask(subject, List.of(), body, heard::add);
     }
 
-    @Test
-    void shouldWithholdExpiredMessagesOnAReplicaWithoutALeader() {
+    @ParameterizedTest
+    @MethodSource("expiries")
+    void shouldWithholdExpiredMessagesOnAReplicaWithoutALeader(String setting, String header) {
         // given
+        fillStream(setting, header);
         String name = client.insist("STREAM.INFO.s", "", any -> true)
                 .at("/cluster/replicas/0/name")
                 .asString();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +24,12 @@ import tools.jackson.databind.JsonNode;
 
 /** Direct gets at a follower, in simulated time. There are no routes: a request that is passed on finds no other server. */
 @Tag("full")
+@Seeded
 class FollowerGetTest {
 
     private static final String GET = SimulatedClient.DIRECT_GET + "s";
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final List<Heard> answers = new ArrayList<>();

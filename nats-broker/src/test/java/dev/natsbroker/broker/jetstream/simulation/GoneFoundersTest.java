@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -10,11 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster outlives the servers that have founded it. */
 @Tag("full")
+@Seeded
 class GoneFoundersTest {
     /** Long enough for a checkpoint, after which a newcomer needs a copy. */
     private static final Duration SETTLING = Duration.ofSeconds(70);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
 
     @Test
     void shouldGiveANewServerItsCopy() {

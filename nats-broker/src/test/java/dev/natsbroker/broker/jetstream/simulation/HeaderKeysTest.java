@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +15,9 @@ import tools.jackson.databind.JsonNode;
 
 /** A consumer derives the keys in the headers of its pending messages again whenever it has to, and only then. */
 @Tag("full")
+@Seeded
 class HeaderKeysTest {
-    private final ClusterSimulation cluster = new ClusterSimulation(761, List.of(3));
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3));
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 

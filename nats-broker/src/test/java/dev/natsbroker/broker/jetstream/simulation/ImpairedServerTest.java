@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.RebalanceDecisions;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -13,8 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** A server with bad vital signs is given nothing to lead while there are better ones. */
 @Tag("full")
+@Seeded
 class ImpairedServerTest {
-    private final SpreadStreams streams = new SpreadStreams(1, 3, 6);
+    private final SpreadStreams streams = new SpreadStreams(Seeds.or(1), 3, 6);
     private final World world = streams.world;
 
     @BeforeEach

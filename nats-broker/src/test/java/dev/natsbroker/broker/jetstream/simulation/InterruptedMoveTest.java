@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +14,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Something happens to a stream with one replica at each moment of its move. */
 @Tag("full")
+@Seeded
 class InterruptedMoveTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(2).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(2), List.of(3)).found();
     private final SimulatedClient client = cluster.client;
 
     static IntStream moments() {

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The server that drives a step-down, a move or a leadership transfer loses power in each of its states. */
 @Tag("full")
+@Seeded
 class InterruptedOperationTest {
     private static final int MESSAGES = 12;
     private static final int PAYLOAD_BYTES = 400;
@@ -32,7 +35,7 @@ class InterruptedOperationTest {
     }
 
     private static SharedGroup filledGroup() {
-        SharedGroup group = new SharedGroup(1, 3, 2_000);
+        SharedGroup group = new SharedGroup(Seeds.or(1), 3, 2_000);
         group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
         return group;
     }
@@ -111,7 +114,7 @@ class InterruptedOperationTest {
     @ParameterizedTest
     @MethodSource("exportStates")
     void shouldCompleteAMoveThatIsInterruptedWhileItExports(String state) {
-        MovingStream stream = new MovingStream(2, MESSAGES, PAYLOAD_BYTES);
+        MovingStream stream = new MovingStream(Seeds.or(2), MESSAGES, PAYLOAD_BYTES);
         stream.world.servers.values().forEach(server -> failExports(server, state.equals("abandoning")));
 
         stream.orderReplacement();
@@ -124,7 +127,7 @@ class InterruptedOperationTest {
     @ParameterizedTest
     @MethodSource("copyStates")
     void shouldCompleteAMoveThatIsInterruptedWhileItCopies(String state) {
-        MovingStream stream = new MovingStream(2, MESSAGES, PAYLOAD_BYTES);
+        MovingStream stream = new MovingStream(Seeds.or(2), MESSAGES, PAYLOAD_BYTES);
         World world = stream.world;
         SimulatedServer newServer = world.servers.get(stream.newServer);
 

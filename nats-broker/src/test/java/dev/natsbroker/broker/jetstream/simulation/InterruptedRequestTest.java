@@ -8,6 +8,8 @@ import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveWriter;
 import dev.natsbroker.broker.jetstream.takeover.KeptStore;
 import dev.natsbroker.broker.operation.OperationStatus;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -23,11 +25,12 @@ import tools.jackson.databind.JsonNode;
 
 /** The server that drives a restore, a snapshot or a redrive loses power in each of its states. */
 @Tag("full")
+@Seeded
 class InterruptedRequestTest {
     private static final int MESSAGES = 12;
     private static final byte[] NOTHING = {};
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3)).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 

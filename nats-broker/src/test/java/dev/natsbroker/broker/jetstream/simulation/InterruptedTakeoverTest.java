@@ -7,6 +7,8 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.takeover.KeptStore;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The member that has the files of a nats-server loses power in each state of its takeover. */
 @Tag("full")
+@Seeded
 class InterruptedTakeoverTest {
     private static final String CONFIGURATION = """
             server_name: S1
@@ -32,7 +35,7 @@ class InterruptedTakeoverTest {
     @MethodSource("states")
     void shouldServeAllStreamsAfterTheRestart(String state) throws IOException {
         // given
-        ClusterSimulation cluster = new ClusterSimulation(1, List.of(3));
+        ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
         KeptStore kept = KeptStore.named("2.15.1");
         kept.files().keySet().removeIf(file -> !file.startsWith("A/"));
         SimulatedDisk disk = new SimulatedDisk(1);

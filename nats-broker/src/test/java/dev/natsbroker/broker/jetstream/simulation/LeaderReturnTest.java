@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Groups return to their homes, and clients do not notice. */
 @Tag("full")
+@Seeded
 class LeaderReturnTest {
     private static SpreadStreams even(long seed) {
         SpreadStreams streams = new SpreadStreams(seed, 3, 6);
@@ -42,7 +45,7 @@ class LeaderReturnTest {
 
     @Test
     void shouldWaitLongerForAServerThatKeepsCrashing() {
-        SpreadStreams streams = even(1);
+        SpreadStreams streams = even(Seeds.or(1));
         streams.restart("S1");
         streams.world.runFor(Duration.ofSeconds(10));
         long changes = streams.leaderChanges();
@@ -59,7 +62,7 @@ class LeaderReturnTest {
 
     @Test
     void shouldWaitForAHomeThatHasPausedBriefly() {
-        SpreadStreams streams = even(1);
+        SpreadStreams streams = even(Seeds.or(1));
         streams.restart("S1"); // afterwards it leads only its own groups
         streams.awaitEvenLeaders();
 
@@ -72,7 +75,7 @@ class LeaderReturnTest {
 
     @Test
     void shouldNotReturnWhileTurnedOffOrBesideAnOlderServer() {
-        SpreadStreams streams = even(1);
+        SpreadStreams streams = even(Seeds.or(1));
         streams.world.returnsLeaders = false;
         streams.restart("S1");
         streams.world.runFor(Duration.ofSeconds(60));
@@ -90,7 +93,7 @@ class LeaderReturnTest {
 
     @Test
     void shouldNotReturnDuringAnEvacuation() {
-        SpreadStreams streams = even(1);
+        SpreadStreams streams = even(Seeds.or(1));
         streams.restart("S1");
         streams.atMetaLeader(
                 member -> new MoveDecisions(member.meta()).evacuate("S3").thenApply(done -> true));
@@ -106,7 +109,7 @@ class LeaderReturnTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 6})
     void shouldLetAStepDownLast(int count) {
-        SpreadStreams streams = new SpreadStreams(1, 3, count);
+        SpreadStreams streams = new SpreadStreams(Seeds.or(1), 3, count);
         streams.awaitEvenLeaders();
         streams.restart("S1");
         streams.world.runFor(Duration.ofSeconds(5));
@@ -185,7 +188,7 @@ class LeaderReturnTest {
 
     @Test
     void shouldReachEveryServerInTurnByStepDownsOfTheMetaLeader() {
-        SpreadStreams streams = new SpreadStreams(1, 5, 0);
+        SpreadStreams streams = new SpreadStreams(Seeds.or(1), 5, 0);
         List<String> leaders = new ArrayList<>();
 
         for (int round = 0; round < 5; round++) {

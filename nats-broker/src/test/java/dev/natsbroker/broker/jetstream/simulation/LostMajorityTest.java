@@ -8,6 +8,9 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.RescueReport;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Groups that go on from one replica. Several seeds vary who leads, and what each disk has when its server ends. */
 @Tag("full")
+@Seeded
 class LostMajorityTest {
 
     private static final Duration UNTIL_CHECKPOINT = Duration.ofSeconds(70);
@@ -33,10 +36,6 @@ class LostMajorityTest {
     private ClusterSimulation cluster;
     private World world;
     private SimulatedClient client;
-
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("test.seeds", 4));
-    }
 
     private void found(long seed, int servers) {
         cluster = new ClusterSimulation(seed, List.of(servers));
@@ -168,8 +167,7 @@ class LostMajorityTest {
         return leader.ask(node -> node.member().rescue(new StreamKey("A", stream), server, isDryRun));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Sweep(4)
     void shouldRecoverTwoReplicasFromOneEmptyDiskAfterTheOther(long seed) {
         found(seed, 2 + (int) (seed % 2));
         int sequence = 3;
@@ -215,7 +213,7 @@ class LostMajorityTest {
 
     @Test
     void shouldKeepAStreamThatHasSteppedDownSinceTheLastCheckpoint() {
-        loseOneOfTwoAfterAStepDown(1);
+        loseOneOfTwoAfterAStepDown(Seeds.or(1));
         assertThat(world.runUntil(
                         Duration.ofMinutes(1),
                         () -> !filesOf("S1", ".*/waiting/.*").isEmpty()))
@@ -240,8 +238,7 @@ class LostMajorityTest {
         return world.servers.get("S1");
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Sweep(4)
     void shouldRecoverFromAnEmptyDiskAlthoughTheSurvivorIsDamaged(long seed) {
         found(seed, 3);
         List<String> servers = fill("s", 2);
@@ -268,8 +265,7 @@ class LostMajorityTest {
         world.runFor(Duration.ofSeconds(5));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Sweep(4)
     void shouldScaleDownWithoutTheOtherServerAndKeepTheNeighboursOnHold(long seed) {
         found(seed, 3);
         List<String> servers = fill("s", 2);
@@ -295,7 +291,7 @@ class LostMajorityTest {
 
     @Test
     void shouldWaitWhileTheOtherOfTwoIsOnlyAway() {
-        found(1, 2);
+        found(Seeds.or(1), 2);
         fill("s", 2);
 
         world.cutOff.add("S1");
@@ -304,8 +300,7 @@ class LostMajorityTest {
         assertThat(world.story).noneMatch(line -> line.contains("continues"));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Sweep(4)
     void shouldContinueFromTheLastServerAndSetAsideWhatReturns(long seed) {
         found(seed, 3);
         fill("s", 3);
@@ -379,7 +374,7 @@ class LostMajorityTest {
     @ParameterizedTest
     @MethodSource("metaRescueStates")
     void shouldForgetALoweredQuorumButNotANewEpochAtAPowerCut(String state) {
-        found(1, 3);
+        found(Seeds.or(1), 3);
         fill("s", 3);
         kill("S2", "S3");
 
@@ -404,7 +399,7 @@ class LostMajorityTest {
     @ParameterizedTest
     @MethodSource("rescueStates")
     void shouldRescueAStreamOrLeaveItAsItWasIfTheMetaLeaderLosesPower(String state) {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         List<String> servers = fill("s", 3);
         long group = assignmentOf("s").group();
         world.runFor(Duration.ofSeconds(2));
@@ -432,7 +427,7 @@ class LostMajorityTest {
 
     @Test
     void shouldContinueTogetherWhenTwoOfFiveAreLeft() {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         fill("s", 5);
         kill("S1", "S2", "S3");
 
@@ -448,7 +443,7 @@ class LostMajorityTest {
 
     @Test
     void shouldLetTheOperatorChooseIfTheLatestReplicaIsDamaged() {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         fill("s", 5);
         world.runFor(Duration.ofSeconds(2));
         kill("S4");
@@ -476,7 +471,7 @@ class LostMajorityTest {
 
     @Test
     void shouldReportWhatALoneSurvivorGivesUp() {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         List<String> servers = fill("s", 3);
         world.runFor(UNTIL_CHECKPOINT);
         kill(servers.get(1), servers.get(2));
@@ -489,7 +484,7 @@ class LostMajorityTest {
 
     @Test
     void shouldKeepTheCopyOfAStreamWhoseStepDownTheSurvivorHasMissed() {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         assertThat(fill("s", 3)).containsExactly("S1", "S2", "S3");
         String neighbour = neighbourOf("s", 3);
         String oldCopy = ".*/data/" + assignmentOf("s").copy() + "/.*\\.seg";
@@ -515,7 +510,7 @@ class LostMajorityTest {
 
     @Test
     void shouldLeaveARescuedStreamInItsCluster() {
-        found(1, 6);
+        found(Seeds.or(1), 6);
         List<String> servers = fill("s", 3);
         world.servers.values().forEach(server -> server.cluster = servers.contains(server.name) ? "C" : "D");
         world.runFor(Duration.ofSeconds(2));
@@ -527,8 +522,7 @@ class LostMajorityTest {
         assertThat(assignmentOf("s").servers()).containsExactly(servers.get(0));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Sweep(4)
     void shouldStopAFormerMajorityThatWasRemovedWhileItWasCutOff(long seed) {
         found(seed, 3);
         fill("s", 3);
@@ -557,7 +551,7 @@ class LostMajorityTest {
     @Test
     void shouldNotWarnAnEmptyServerOfWhatHappenedBeforeItCame() {
         checkpointBytes = List.of(100_000);
-        found(1, 3);
+        found(Seeds.or(1), 3);
         fill("s", 3);
         world.runFor(Duration.ofSeconds(2));
         kill("S2", "S3");
@@ -576,7 +570,7 @@ class LostMajorityTest {
 
     @Test
     void shouldSayWhatToDoWithoutAMetaLeader() {
-        found(1, 3);
+        found(Seeds.or(1), 3);
         empty("S1");
         empty("S2");
 
@@ -590,7 +584,7 @@ class LostMajorityTest {
 
     @Test
     void shouldShowTheLoweredQuorumUntilItExpires() {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         kill("S1", "S2", "S3", "S4");
 
         assertThat(rescueMeta("S5", 2)).isEqualTo(3);
@@ -606,7 +600,7 @@ class LostMajorityTest {
 
     @Test
     void shouldRejectToRescueAStreamWhileAnOlderVersionRuns() {
-        found(1, 5);
+        found(Seeds.or(1), 5);
         List<String> servers = fill("s", 3);
         kill(servers.get(1), servers.get(2));
         OldServer.start(world, "older", OldServer.RELEASE_2);
@@ -616,7 +610,7 @@ class LostMajorityTest {
 
     @Test
     void shouldRejectToRescueTheMetaGroupWhileAnOlderVersionRuns() {
-        found(1, 3);
+        found(Seeds.or(1), 3);
         kill("S2", "S3");
         OldServer.start(world, "S2", OldServer.RELEASE_2);
         world.runFor(Duration.ofSeconds(5));
@@ -626,7 +620,7 @@ class LostMajorityTest {
 
     @Test
     void shouldIgnoreAnOlderVersionOnceTheMetaGroupIsContinued() {
-        found(1, 3);
+        found(Seeds.or(1), 3);
         kill("S2", "S3");
         rescueMeta("S1", 1);
         metaLeader();
@@ -640,7 +634,7 @@ class LostMajorityTest {
 
     @Test
     void shouldRejectToRescueWhatHasALeader() {
-        found(1, 3);
+        found(Seeds.or(1), 3);
         fill("s", 3);
 
         assertThatThrownBy(() -> rescueMeta("S1", 1)).hasMessageContaining("leader is known");
@@ -649,7 +643,7 @@ class LostMajorityTest {
 
     @Test
     void shouldBeUnwellWhenBothSidesOfAPartitionWereRescued() {
-        found(1, 2);
+        found(Seeds.or(1), 2);
         world.cutOff.add("S1");
         world.runFor(Duration.ofSeconds(10));
         rescueMeta("S1", 1);
@@ -665,7 +659,7 @@ class LostMajorityTest {
 
     @Test
     void shouldRejectRequestsWhenTwoEmptiedServersHaveFoundedAnotherCluster() {
-        found(1, 3);
+        found(Seeds.or(1), 3);
         fill("s", 3);
         kill("S1", "S2", "S3");
         empty("S1");

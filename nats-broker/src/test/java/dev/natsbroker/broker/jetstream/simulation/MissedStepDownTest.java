@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A replica that has missed a step-down starts from the copy that it has, and fetches the rest. */
 @Tag("full")
+@Seeded
 class MissedStepDownTest {
 
     private static final int MESSAGES = 60;
@@ -78,7 +81,7 @@ class MissedStepDownTest {
     @ParameterizedTest
     @CsvSource({"1, 4000, false", "2, 4000, true", "3, 100000000, false", "4, 100000000, true"})
     void shouldFetchOnlyWhatItMissed(long seed, int checkpointBytes, boolean isEncrypted) {
-        Absence absence = new Absence(seed, checkpointBytes, isEncrypted);
+        Absence absence = new Absence(Seeds.or(seed), checkpointBytes, isEncrypted);
         SharedGroup group = absence.group;
         group.fill("s", MESSAGES + 1, MESSAGES + 2, PAYLOAD_BYTES);
         group.client.insist("STREAM.PURGE.s", "{'seq':4}", any -> true);
@@ -117,7 +120,7 @@ class MissedStepDownTest {
     @ParameterizedTest
     @ValueSource(ints = {4_000, 100_000_000})
     void shouldFetchLittleAfterSeveralStepDowns(int checkpointBytes) {
-        Absence absence = new Absence(5, checkpointBytes, false);
+        Absence absence = new Absence(Seeds.or(5), checkpointBytes, false);
         for (int i = 1; i <= 3; i++) {
             absence.stepDown();
             absence.group.fill("s", MESSAGES + i, MESSAGES + i, PAYLOAD_BYTES);
@@ -131,7 +134,7 @@ class MissedStepDownTest {
 
     @Test
     void shouldFetchLittleIfTheOldGroupHasEnded() {
-        Absence absence = new Absence(7, 4_000, false);
+        Absence absence = new Absence(Seeds.or(7), 4_000, false);
         String old = absence.group.groupOf("s");
         absence.stepDown();
         absence.group
@@ -152,7 +155,7 @@ class MissedStepDownTest {
 
     @Test
     void shouldNotStartFromAnEarlierStreamOfTheSameName() {
-        Absence absence = new Absence(9, 4_000, false);
+        Absence absence = new Absence(Seeds.or(9), 4_000, false);
         SharedGroup group = absence.group;
         absence.stepDown();
         group.client.insist("STREAM.DELETE.s", "", any -> true);
@@ -171,7 +174,7 @@ class MissedStepDownTest {
 
     @Test
     void shouldNotKeepWhatItHadNotCommittedAsALeader() {
-        SharedGroup group = new SharedGroup(11, 3, 4_000);
+        SharedGroup group = new SharedGroup(Seeds.or(11), 3, 4_000);
         World world = group.world;
         group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
         world.runFor(Duration.ofSeconds(2));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 @ParameterizedClass
 @EnumSource(NewLeaderTest.Change.class)
 @Tag("full")
+@Seeded
 class NewLeaderTest {
 
     enum Change {
@@ -33,7 +36,7 @@ class NewLeaderTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    private final ClusterSimulation cluster = new ClusterSimulation(761).found(); // three servers
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final List<Heard> heard = new ArrayList<>();

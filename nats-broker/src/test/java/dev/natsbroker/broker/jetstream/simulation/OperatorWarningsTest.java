@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,9 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lines of the log that ask the operator to act. */
 @Tag("full")
+@Seeded
 class OperatorWarningsTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(761).found(); // three servers
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gets of the API from a replicated stream, in simulated time. */
 @Tag("full")
+@Seeded
 class PipelinedGetTest {
     private static final String GET = "$JS.API.STREAM.MSG.GET.s";
     private static final String LAST = "{'last_by_subj':'s'}";
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final List<SimulatedClient.Heard> answers = new ArrayList<>();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client publishes numbers without message ids and never retries, while the stream changes its leader. Only even ones have a reply subject. */
 @Tag("full")
+@Seeded
 class PublishHandoverTest {
     private static final Duration INTERVAL = Duration.ofMillis(10);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3));
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final Map<Integer, List<Heard>> answers = new TreeMap<>();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.meta.Rebalance;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Seeded
 class RebalanceTest {
     private static SpreadStreams grown(long seed) {
         SpreadStreams streams = new SpreadStreams(seed, 3, 12);
@@ -54,7 +57,7 @@ class RebalanceTest {
 
     @Test
     void shouldSpreadNewPartitionsOverFiveServers() {
-        SpreadStreams streams = new SpreadStreams(1, 5, 12);
+        SpreadStreams streams = new SpreadStreams(Seeds.or(1), 5, 12);
 
         streams.world.runFor(Duration.ofSeconds(70));
 
@@ -88,7 +91,7 @@ class RebalanceTest {
 
     @Test
     void shouldRefuseAPlanAfterTheClusterHasChanged() {
-        SpreadStreams streams = grown(1);
+        SpreadStreams streams = grown(Seeds.or(1));
         Rebalance plan = plan(streams);
 
         streams.client.insist("STREAM.DELETE.s0", "", any -> true);
@@ -101,7 +104,7 @@ class RebalanceTest {
 
     @Test
     void shouldSayWhichServerItWaitsFor() {
-        SpreadStreams streams = grown(1);
+        SpreadStreams streams = grown(Seeds.or(1));
         start(streams, plan(streams));
 
         streams.world.servers.get("S5").kill();
@@ -112,7 +115,7 @@ class RebalanceTest {
 
     @Test
     void shouldCancelTheMoveInProgress() {
-        SpreadStreams streams = grown(1);
+        SpreadStreams streams = grown(Seeds.or(1));
         start(streams, plan(streams));
         streams.world.servers.values().forEach(server -> server.losesCalls = true);
         await(streams, moving(0));
@@ -127,7 +130,7 @@ class RebalanceTest {
 
     @Test
     void shouldSkipADeletedStreamAndStopAtOneThatHasChanged() {
-        SpreadStreams streams = grown(1);
+        SpreadStreams streams = grown(Seeds.or(1));
         Rebalance plan = start(streams, plan(streams));
         String scaled = plan.steps().get(3).stream().name();
 

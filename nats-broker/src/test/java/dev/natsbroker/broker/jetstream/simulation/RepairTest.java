@@ -5,6 +5,8 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that were away or are damaged get what they lack from the others, and no more. */
 @Tag("full")
+@Seeded
 class RepairTest {
     private static final String PADDING = ".".repeat(1_000);
     private static final Duration SETTLING = Duration.ofSeconds(70);
@@ -32,7 +35,7 @@ class RepairTest {
     private int published;
 
     private static ClusterSimulation threeServers() {
-        ClusterSimulation cluster = new ClusterSimulation(761);
+        ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3));
         cluster.world.checkpointBytes = List.of(20_000);
         return cluster.found();
     }

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,13 +14,14 @@ import org.junit.jupiter.api.Test;
 
 /** The servers that keep a stream through a move share its files with the target, and only new servers fetch it. */
 @Tag("full")
+@Seeded
 class ReplacedServerTest {
 
     private static final int MESSAGES = 40;
     private static final int PAYLOAD_BYTES = 8_000;
     private static final long STREAM_BYTES = MESSAGES * PAYLOAD_BYTES;
 
-    private final MovingStream stream = new MovingStream(1, MESSAGES, PAYLOAD_BYTES);
+    private final MovingStream stream = new MovingStream(Seeds.or(1), MESSAGES, PAYLOAD_BYTES);
     private final World world = stream.world;
 
     @AfterEach

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,11 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Seeded
 class ReplicaSpaceTest {
 
     @Test
     void shouldCompactTheNewestSegmentOfEachReplicaWithinAMinute() throws IOException {
-        SpreadStreams streams = new SpreadStreams(1, 3, 0);
+        SpreadStreams streams = new SpreadStreams(Seeds.or(1), 3, 0);
         streams.client.insist("STREAM.CREATE.s", SpreadStreams.configOf("s", ",'max_msgs':1"), any -> true);
         streams.client.gather("s", "m".repeat(800), ack -> ack.payload().contains("seq"));
         streams.client.gather("s", "kept", ack -> ack.payload().contains("seq"));
@@ -55,7 +58,7 @@ class ReplicaSpaceTest {
 
     @Test
     void shouldFinishCompactingWithoutFurtherWrites() {
-        SpreadStreams streams = new SpreadStreams(1, 3, 0);
+        SpreadStreams streams = new SpreadStreams(Seeds.or(1), 3, 0);
         streams.client.insist("STREAM.CREATE.s", SpreadStreams.configOf("s", ",'subjects':['s.*']"), any -> true);
         for (int i = 0; i < 32; i++) {
             streams.client.gather(

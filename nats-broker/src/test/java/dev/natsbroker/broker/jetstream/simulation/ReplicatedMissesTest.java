@@ -2,15 +2,19 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The count of missed messages beside a server of 0.4.0, which cannot read it. {@link Ledger} checks it under faults. */
 @Tag("full")
+@Seeded
 class ReplicatedMissesTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(761).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3)).found();
     private final World world = cluster.world;
 
     private void publish(int count) {

@@ -11,6 +11,8 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
 import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.stream.TestProducer;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Every replica that comes to lead a stream knows its producers. */
 @Tag("full")
+@Seeded
 class ReplicatedProducersTest {
     private static final Duration CHECKPOINTED = Duration.ofSeconds(70);
 
@@ -44,7 +47,7 @@ class ReplicatedProducersTest {
 
     @Nested
     class OnThreeServers {
-        private final ClusterSimulation cluster = new ClusterSimulation(761, List.of(3));
+        private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3));
         private final World world = cluster.world;
         private final SimulatedClient client = cluster.client;
         private final TestProducer producer = new TestProducer("_R.p.", 1);

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** A leader that does not know yet that it is deposed still hears what the meta group decides. */
 @Tag("full")
+@Seeded
 class StaleLeaderTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(4)).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(4)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 
@@ -26,7 +29,7 @@ class StaleLeaderTest {
 
     @Test
     void shouldNotShowAnUncommittedMessageWhenAStepDownHasFailed() {
-        SharedGroup group = new SharedGroup(1, 3, 100_000);
+        SharedGroup group = new SharedGroup(Seeds.or(1), 3, 100_000);
         group.fill("s", 1, 1, 0);
         String leader = group.leaderOf("s");
         String other = group.groupOf("n0");

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,8 +11,9 @@ import tools.jackson.databind.JsonNode;
 
 /** What lists and infos show of streams on other servers. */
 @Tag("full")
+@Seeded
 class StreamListTest {
-    private final ClusterSimulation cluster = new ClusterSimulation(1).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
     private final SimulatedClient client = cluster.client;
 
     private JsonNode ask(String name, String body) {

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +17,13 @@ import tools.jackson.databind.JsonNode;
 
 /** A stream that steps down leaves its group, without its neighbours and without a copy of its messages. */
 @Tag("full")
+@Seeded
 class StreamStepDownTest {
     private static final int MESSAGES = 200;
     private static final int PAYLOAD_BYTES = 2_000;
     private static final Duration CHECKPOINT_TIME = Duration.ofSeconds(70);
 
-    private final SharedGroup group = new SharedGroup(761, 3, 4_000);
+    private final SharedGroup group = new SharedGroup(Seeds.or(761), 3, 4_000);
     private final World world = group.world;
     private final SimulatedClient client = group.client;
 

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster of this release meets servers of earlier ones. */
 @Tag("full")
+@Seeded
 class TooOldServerTest {
 
     private static final Duration LONG = Duration.ofMinutes(2);
@@ -23,7 +26,7 @@ class TooOldServerTest {
     private static final ReleaseNumber OUTDATED = new ReleaseNumber(ReleaseNumber.OWN.number() - 2);
     private static final ReleaseNumber REFUSED = new ReleaseNumber(ReleaseNumber.OWN.number() - 3);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3));
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 

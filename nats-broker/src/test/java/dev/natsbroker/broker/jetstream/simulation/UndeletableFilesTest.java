@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files that are no longer needed and cannot be deleted stop nothing, are reported, and go when they can. */
 @Tag("full")
+@Seeded
 class UndeletableFilesTest {
 
     private static final Predicate<Path> WITH_MESSAGES =
@@ -25,7 +28,7 @@ class UndeletableFilesTest {
     @ParameterizedTest
     @CsvSource({"1, 3, PURGE", "2, 3, DELETE", "3, 1, PURGE", "4, 1, DELETE", "6, 3, PURGE"})
     void shouldServeAndStartAndDeleteThemLater(long seed, int replicas, String removal) {
-        group = new SharedGroup(seed, 3, 500);
+        group = new SharedGroup(Seeds.or(seed), 3, 500);
         world = group.world;
         create(replicas);
         group.fill("t", 1, 60, 300);

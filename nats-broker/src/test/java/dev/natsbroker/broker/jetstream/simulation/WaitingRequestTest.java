@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +13,11 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** API requests that are sent once, while there is no leader to answer them. */
+@Seeded
 class WaitingRequestTest {
     private static final String CONFIG = "{'name':'s','num_replicas':3}";
 
-    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3));
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final List<Heard> answers = new ArrayList<>();

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -12,8 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One clock of three is an hour off, and the streams keep the time of the other two. */
 @Tag("full")
+@Seeded
 class WrongClockTest {
-    private final SpreadStreams streams = new SpreadStreams(1, 3, 0);
+    private final SpreadStreams streams = new SpreadStreams(Seeds.or(1), 3, 0);
     private final World world = streams.world;
     private final SimulatedClient client = streams.client;
 
