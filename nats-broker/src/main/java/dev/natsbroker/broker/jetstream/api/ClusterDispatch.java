@@ -203,12 +203,12 @@ final class ClusterDispatch {
     private CompletionStage<ApiResponse> leaveToSuccessor(Received received) {
         received.state = State.OPEN;
         received.hasMetHandover = true;
-        awaitLeader(received, true);
+        received.isOwn = true;
+        awaitLeader(received);
         return CompletableFuture.completedFuture(ApiResponse.SILENT);
     }
 
-    /** @param wasOwn whether the other servers may have ignored the request, because they considered this one the leader */
-    private CompletableFuture<?> awaitLeader(Received received, boolean wasOwn) {
+    private CompletableFuture<?> awaitLeader(Received received) {
         ApiEndpoint endpoint = received.endpoint;
         ApiRequest request = received.request;
         if (waiting >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
@@ -227,7 +227,7 @@ final class ClusterDispatch {
                     .thenRun(() -> guard.arrived(request));
         }
         Set<String> reached = node.routedServers();
-        BooleanSupplier hasLeader = () -> leaderFor(endpoint, request) != Leader.NONE;
+        BooleanSupplier hasLeader = () -> lookForLeader(received);
         CompletableFuture<?> handled = node.attempts()
                 .await(ELECTION_TIMEOUT, () -> hasLeader.getAsBoolean() || !expectsLeader(stream))
                 .thenCompose(isOver -> node.attempts().await(timeoutFor(stream), hasLeader))
@@ -241,24 +241,25 @@ final class ClusterDispatch {
                         return answerUnlessExecuted(received, online);
                     } else if (leader == Leader.NONE) {
                         reject(received);
-                    } else if (wasOwn) {
+                    } else if (received.isOwn) {
                         return passOn(received);
                     } else if (hasMissedMetaLeader(endpoint, request, reached)) {
                         request.publishAgain();
                     }
                     return DONE;
                 });
-        if (wasOwn) {
+        if (received.isOwn) {
             joined().requests().track(handled);
         }
         return handled;
     }
 
-    private CompletableFuture<?> awaitLeader(Received received) {
+    /** This server may be elected and hand over again while the request waits. */
+    private boolean lookForLeader(Received received) {
         ClusterMember member = node.member();
-        return awaitLeader(
-                received,
-                member != null && member.leadership().isHandingOver(streamOf(received.endpoint, received.request)));
+        received.isOwn |=
+                member != null && member.leadership().isHandingOver(streamOf(received.endpoint, received.request));
+        return leaderFor(received.endpoint, received.request) != Leader.NONE;
     }
 
     /** @param online the servers that may have led when the request arrived; empty if this one did not know them */
@@ -393,6 +394,9 @@ final class ClusterDispatch {
         private boolean hasMetHandover;
         private @Nullable String key;
 
+        /** Whether the other servers may have left it to this one, which then has to answer it or pass it on. */
+        private boolean isOwn;
+
         Received(ApiEndpoint endpoint, ApiRequest request) {
             this.endpoint = endpoint;
             this.request = request;
@@ -419,11 +423,12 @@ final class ClusterDispatch {
         /** The former leader may have learned of this server's role first. */
         @Override
         public CompletableFuture<Boolean> resume() {
+            isOwn = true;
             return node.attempts()
                     .await(SUCCESSOR_TIMEOUT, () -> state != State.OPEN || leaderFor(endpoint, request) != Leader.OTHER)
-                    .thenCompose(isOwn -> isOwn && state == State.OPEN
+                    .thenCompose(isTaken -> isTaken && state == State.OPEN
                             ? awaitLeader(this).thenApply(handled -> true)
-                            : CompletableFuture.completedFuture(isOwn));
+                            : CompletableFuture.completedFuture(isTaken));
         }
     }
 }

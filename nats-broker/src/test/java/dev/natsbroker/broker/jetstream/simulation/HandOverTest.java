@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeded;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,10 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is on its way to a leader that hands over. */
 @Tag("full")
+@Seeded
 class HandOverTest {
     private static final Duration ROUTE = Duration.ofMillis(15);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(2).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 
@@ -94,5 +97,23 @@ class HandOverTest {
         world.runFor(Duration.ofSeconds(2));
 
         assertThat(answered).hasSize(2_000);
+    }
+
+    /** The step-down waits for the election like the other requests, so the new leader hands over as soon as it leads. */
+    @Test
+    void shouldAnswerWhatHasWaitedForALeaderThatStepsDownAtOnce() {
+        Set<Integer> answered = new HashSet<>();
+        leader.kill();
+
+        IntStream.range(0, 300).forEach(number -> {
+            if (number % 20 == 0) {
+                client.order("STREAM.LEADER.STEPDOWN.s", "");
+            }
+            client.ask("$JS.API.CONSUMER.INFO.s.c", List.of(), "", answer -> answered.add(number));
+            world.runFor(Duration.ofMillis(1));
+        });
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThat(answered).hasSize(300);
     }
 }
