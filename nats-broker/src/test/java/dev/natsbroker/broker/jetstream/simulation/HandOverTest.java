@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.runtime.Seeded;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,26 +12,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is on its way to a leader that hands over. */
+@ParameterizedClass(name = "seed {0}")
+@MethodSource("seeds")
 @Tag("full")
-@Seeded
 class HandOverTest {
     private static final Duration ROUTE = Duration.ofMillis(15);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
-    private final World world = cluster.world;
-    private final SimulatedClient client = cluster.client;
+    private final World world;
+    private final SimulatedClient client;
 
     /** The leader's subscriptions as a server knows them that is a route away. */
     private final Map<String, Integer> known = new HashMap<>();
 
     private SimulatedServer leader;
+
+    HandOverTest(long seed) {
+        ClusterSimulation cluster = new ClusterSimulation(seed).found();
+        this.world = cluster.world;
+        this.client = cluster.client;
+    }
+
+    /** With seed 14, a successor steps down right after it has taken over the requests of its predecessor. */
+    static LongStream seeds() {
+        return LongStream.concat(Seeds.sweep(1, 3), LongStream.of(14)).distinct();
+    }
 
     @BeforeEach
     void createStream() {
