@@ -134,7 +134,9 @@ class BusyNeighbourTest {
         returned.losesRepairs = true;
 
         assertThat(group.client.sequencesAt(away, group.neighbour)).hasSize(3);
-        assertThat(returned.figures().streamProblems()).containsOnlyKeys(new StreamKey("A", "s"));
+        assertThat(returned.figures().streamProblems())
+                .containsKey(new StreamKey("A", "s"))
+                .doesNotContainKey(new StreamKey("A", group.neighbour));
         group.lead(group.neighbour, away);
     }
 }

@@ -22,7 +22,7 @@ class DeposedLeaderTest {
     private final SharedGroup group = new SharedGroup(Seeds.or(1), 3, 4_000);
     private final World world = group.world;
     private final SimulatedClient client = group.client;
-    private final String old = group.leaderOf("s");
+    private String old = group.leaderOf("s");
 
     /** The old leader applies messages that it cannot commit, and comes back as a follower. */
     private void depose(Runnable meanwhile) {
@@ -109,11 +109,14 @@ class DeposedLeaderTest {
     @Test
     void shouldLeaveTheOtherStreamsOfItsServerAlone() {
         List<String> others = List.of("m1", "m2", "m3");
-        for (String name : others) { // one on each server
+        for (String name : others) {
             client.insist("STREAM.CREATE." + name, "{'name':'" + name + "','storage':'memory'}", any -> true);
             group.fill(name, 1, 1, 0);
         }
-        assertThat(others).extracting(group::leaderOf).contains(old);
+        if (others.stream().map(group::leaderOf).noneMatch(old::equals)) { // a server with a wrong clock gets none
+            old = group.leaderOf("m1");
+            group.lead("s", old);
+        }
 
         depose(() -> others.forEach(name -> group.fill(name, 2, 2, 0)));
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Search;
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.blob.BlobOptions;
+import dev.natsbroker.broker.jetstream.blob.BlobSizes;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
 import dev.natsbroker.broker.runtime.Seeded;
 import dev.natsbroker.broker.runtime.Seeds;
@@ -29,7 +31,11 @@ class ErasedMessageTest {
     private static final int NEVER = Integer.MAX_VALUE;
 
     private static SharedGroup filled(long seed) {
-        SharedGroup group = new SharedGroup(seed, 3, NEVER);
+        return filled(seed, BlobSizes.ofSeed(seed));
+    }
+
+    private static SharedGroup filled(long seed, BlobOptions blobs) {
+        SharedGroup group = new SharedGroup(seed, 3, NEVER, false, blobs);
         group.fill("s", 1, 10, 200);
         group.fill(group.neighbour, 1, 1, 0);
         group.world.runFor(MOMENT);
@@ -183,7 +189,7 @@ class ErasedMessageTest {
     /** No entry of its log repeats the erasure. */
     @Test
     void shouldFinishARepairWhoseCheckpointHasNotOverwrittenTheMessage() {
-        SharedGroup group = filled(Seeds.or(8));
+        SharedGroup group = filled(Seeds.or(8), BlobOptions.DEFAULT);
         group.world.runFor(MINUTE);
         String away = group.followersOf("s").get(0);
         group.world.servers.get(away).kill();
@@ -208,7 +214,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldServeAndEraseLaterWhileThereIsNoSpaceToRewriteABlobFile() {
-        SharedGroup group = filled(Seeds.or(6));
+        SharedGroup group = filled(Seeds.or(6), BlobSizes.ALL);
         group.world
                 .servers
                 .values()
@@ -233,7 +239,7 @@ class ErasedMessageTest {
 
     @Test
     void shouldKeepALogThatAMajorityMayNeedAndSaySo() {
-        SharedGroup group = filled(Seeds.or(9));
+        SharedGroup group = filled(Seeds.or(9), BlobOptions.DEFAULT);
         String leader = group.leaderOf("s");
         List<String> followers = group.followersOf("s");
         followers.forEach(server -> group.world.servers.get(server).isLagging = true);

@@ -267,6 +267,12 @@ class FollowerGetTest {
 
     @Test
     void shouldNotAnswerForAStreamThatHasMovedWithoutItsKnowledge() {
+        if (follower.isMetaLeader()) { // it would know
+            client.insist("STREAM.INFO.s", "", any -> true).at("/cluster/replicas").findValuesAsString("name").stream()
+                    .map(world.servers::get)
+                    .filter(server -> !server.isMetaLeader())
+                    .forEach(other -> follower = other);
+        }
         follower.isLagging = true;
         client.insist("STREAM.UPDATE.s", config(1, true), any -> true);
         client.insist("STREAM.INFO.s", "", info -> info.at("/cluster/replicas").isEmpty());

@@ -485,25 +485,26 @@ class LostMajorityTest {
     @Test
     void shouldKeepTheCopyOfAStreamWhoseStepDownTheSurvivorHasMissed() {
         found(Seeds.or(1), 5);
-        assertThat(fill("s", 3)).containsExactly("S1", "S2", "S3");
+        List<String> servers = fill("s", 3);
+        String survivor = servers.get(0);
         String neighbour = neighbourOf("s", 3);
         String oldCopy = ".*/data/" + assignmentOf("s").copy() + "/.*\\.seg";
         world.runFor(UNTIL_CHECKPOINT);
-        kill("S1");
+        kill(survivor);
         moveToSibling("s");
-        kill("S2", "S3");
-        restart("S1");
+        kill(servers.get(1), servers.get(2));
+        restart(survivor);
         world.runFor(Duration.ofSeconds(5));
 
         assertThat(rescue(neighbour, "", false).warning()).contains("has missed that [", "s'] have left the group");
         world.runFor(UNTIL_CHECKPOINT);
-        assertThat(filesOf("S1", oldCopy)).isNotEmpty();
+        assertThat(filesOf(survivor, oldCopy)).isNotEmpty();
 
-        restart("S2");
-        restart("S3");
+        restart(servers.get(1));
+        restart(servers.get(2));
         world.runFor(
                 Duration.ofMinutes(6)); // the rescued group has ended, because its streams have got their replicas back
-        assertThat(filesOf("S1", oldCopy))
+        assertThat(filesOf(survivor, oldCopy))
                 .isNotEmpty()
                 .allMatch(file -> file.toString().contains(".set-aside"));
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
 import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.runtime.Seeded;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,20 +11,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Followers have stores and no streams: a new leader has to rebuild the timers and the state of each feature from them. */
 @ParameterizedClass
-@EnumSource(NewLeaderTest.Change.class)
+@MethodSource("seedsAndChanges")
 @Tag("full")
-@Seeded
 class NewLeaderTest {
 
     enum Change {
@@ -36,13 +35,25 @@ class NewLeaderTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3)).found();
-    private final World world = cluster.world;
-    private final SimulatedClient client = cluster.client;
+    private final ClusterSimulation cluster;
+    private final World world;
+    private final SimulatedClient client;
+    private final Change change;
     private final List<Heard> heard = new ArrayList<>();
 
-    @Parameter
-    Change change = Change.STEP_DOWN;
+    NewLeaderTest(long seed, Change change) {
+        this.cluster = new ClusterSimulation(seed, List.of(3)).found();
+        this.world = cluster.world;
+        this.client = cluster.client;
+        this.change = change;
+    }
+
+    /** A parameterized class cannot also be {@code @Seeded}: JUnit would not cross the two. */
+    static Stream<Arguments> seedsAndChanges() {
+        return Seeds.sweep(761, 1)
+                .boxed()
+                .flatMap(seed -> Stream.of(Change.values()).map(change -> Arguments.of(seed, change)));
+    }
 
     @BeforeEach
     void setClocks() {

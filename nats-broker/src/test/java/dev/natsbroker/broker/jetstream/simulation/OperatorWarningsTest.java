@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.blob.BlobOptions;
 import dev.natsbroker.broker.runtime.Seeded;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +21,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Seeded
 class OperatorWarningsTest {
 
-    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3)).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(761), List.of(3));
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
 
     @BeforeEach
-    void setClocks() {
+    void startServers() {
+        world.blobs = BlobOptions.DEFAULT; // damage is done to the messages in a segment
+        cluster.found();
         world.servers.values().forEach(server -> server.clockError = Duration.ZERO);
     }
 

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.blob.BlobOptions;
+import dev.natsbroker.broker.jetstream.blob.BlobSizes;
 import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -18,10 +20,15 @@ final class SharedGroup {
     }
 
     SharedGroup(long seed, int servers, int checkpointBytes, boolean isEncrypted) {
+        this(seed, servers, checkpointBytes, isEncrypted, BlobSizes.ofSeed(seed));
+    }
+
+    SharedGroup(long seed, int servers, int checkpointBytes, boolean isEncrypted, BlobOptions blobs) {
         this.cluster = new ClusterSimulation(seed, List.of(servers));
         this.world = cluster.world;
         this.client = cluster.client;
         world.checkpointBytes = List.of(checkpointBytes);
+        world.blobs = blobs;
         if (isEncrypted) {
             world.encrypting.addAll(List.of("S1", "S2", "S3", "S4", "S5"));
         }

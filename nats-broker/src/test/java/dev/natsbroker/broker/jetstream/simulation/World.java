@@ -89,7 +89,8 @@ final class World implements ClusterClock {
     /** With even seeds, streams keep their subjects and message ids on disk. */
     final DiskIndexOptions indexes;
 
-    final BlobOptions blobs;
+    /** Of the servers that start from now on; the seed chooses at first. */
+    BlobOptions blobs;
 
     World(long seed) {
         this.blobs = BlobSizes.ofSeed(seed);
