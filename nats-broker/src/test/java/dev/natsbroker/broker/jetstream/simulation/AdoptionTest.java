@@ -22,8 +22,10 @@ class AdoptionTest {
     /** The catalog is late, so that the server asks its streams for their definitions again. Their entries arrive before they have answered. */
     @Test
     void shouldNotTakeItsOwnEntryForAnotherStream() throws IOException {
-        ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3)).found();
+        ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
         World world = cluster.world;
+        world.clockErrorAtStart = Duration.ZERO; // a server with a wrong clock would get no streams
+        cluster.found();
         for (int i = 0; i < STREAMS; i++) {
             cluster.client.insist("STREAM.CREATE.s" + i, "{'name':'s" + i + "'}", any -> true);
         }

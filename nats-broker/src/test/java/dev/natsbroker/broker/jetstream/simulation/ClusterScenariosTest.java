@@ -23,16 +23,6 @@ import tools.jackson.databind.JsonNode;
 class ClusterScenariosTest {
 
     @Test
-    void shouldTellTheSameStoryForTheSameSeed() {
-        ClusterSimulation first = new ClusterSimulation(Seeds.or(7));
-        ClusterSimulation second = new ClusterSimulation(Seeds.or(7));
-
-        assertThat(first.run()).isGreaterThan(20).isEqualTo(second.run());
-        assertThat(first.followerAnswers()).isGreaterThan(20);
-        assertThat(first.world.story).isEqualTo(second.world.story);
-    }
-
-    @Test
     void shouldAnswerDirectGetsFromAReplicaWhileThereIsNoLeader() {
         ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1)).found();
         JsonNode created = cluster.client.insist(

@@ -39,6 +39,17 @@ class ClusterSimulationTest {
         }
     }
 
+    /** The least amounts of work hold for this history. {@link ReproducibleRunTest} compares those of any seed. */
+    @Test
+    void shouldTellTheSameStoryForTheSameSeed() {
+        ClusterSimulation first = new ClusterSimulation(7);
+        ClusterSimulation second = new ClusterSimulation(7);
+
+        assertThat(first.run()).isGreaterThan(20).isEqualTo(second.run());
+        assertThat(first.followerAnswers()).isGreaterThan(20);
+        assertThat(first.world.story).isEqualTo(second.world.story);
+    }
+
     /** The leader's checkpoint waits for a commit, which waits for the follower's copy. */
     @Test
     void shouldGiveACopyToTheFollowerThatTheMajorityNeeds() {

@@ -35,7 +35,7 @@ class ErasedMessageTest {
     }
 
     private static SharedGroup filled(long seed, BlobOptions blobs) {
-        SharedGroup group = new SharedGroup(seed, 3, NEVER, false, blobs);
+        SharedGroup group = new SharedGroup(seed, 3, NEVER, world -> world.blobs = blobs);
         group.fill("s", 1, 10, 200);
         group.fill(group.neighbour, 1, 1, 0);
         group.world.runFor(MOMENT);
@@ -215,6 +215,7 @@ class ErasedMessageTest {
     @Test
     void shouldServeAndEraseLaterWhileThereIsNoSpaceToRewriteABlobFile() {
         SharedGroup group = filled(Seeds.or(6), BlobSizes.ALL);
+        group.world.returnsLeaders = false;
         group.world
                 .servers
                 .values()

@@ -143,6 +143,11 @@ class InterruptedOperationTest {
             case "retrying" -> {
                 awaitMoveIn("copying_deletions", world);
                 world.servers.values().forEach(server -> server.losesCalls = true);
+                if (world.servers.values().stream()
+                        .anyMatch(server ->
+                                server.isMetaLeader() && PowerCut.isIn(server, "move", "copying_deletions"))) {
+                    stream.cluster.logOf("meta").endTerm(); // its calls to itself are not lost
+                }
             }
             default -> {}
         }

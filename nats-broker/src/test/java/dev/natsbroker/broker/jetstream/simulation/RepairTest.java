@@ -480,7 +480,7 @@ class RepairTest {
     /** Returns another stream of the same group. */
     private String createWithNeighbour(String stream) {
         String group = create(stream);
-        return Stream.of("a", "b", "c")
+        return Stream.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j")
                 .filter(other -> create(other).equals(group))
                 .findFirst()
                 .orElseThrow();

@@ -2,10 +2,9 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.jetstream.blob.BlobOptions;
-import dev.natsbroker.broker.jetstream.blob.BlobSizes;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 
 /** A cluster whose stream {@code s} shares its group with a neighbour. */
@@ -20,18 +19,20 @@ final class SharedGroup {
     }
 
     SharedGroup(long seed, int servers, int checkpointBytes, boolean isEncrypted) {
-        this(seed, servers, checkpointBytes, isEncrypted, BlobSizes.ofSeed(seed));
+        this(seed, servers, checkpointBytes, world -> {
+            if (isEncrypted) {
+                world.encrypting.addAll(List.of("S1", "S2", "S3", "S4", "S5"));
+            }
+        });
     }
 
-    SharedGroup(long seed, int servers, int checkpointBytes, boolean isEncrypted, BlobOptions blobs) {
+    /** @param setUp runs before the servers start */
+    SharedGroup(long seed, int servers, int checkpointBytes, Consumer<World> setUp) {
         this.cluster = new ClusterSimulation(seed, List.of(servers));
         this.world = cluster.world;
         this.client = cluster.client;
         world.checkpointBytes = List.of(checkpointBytes);
-        world.blobs = blobs;
-        if (isEncrypted) {
-            world.encrypting.addAll(List.of("S1", "S2", "S3", "S4", "S5"));
-        }
+        setUp.accept(world);
         cluster.found();
         String group = create("s");
         int tried = 0;

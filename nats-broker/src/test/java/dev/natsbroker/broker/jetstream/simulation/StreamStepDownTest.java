@@ -23,7 +23,10 @@ class StreamStepDownTest {
     private static final int PAYLOAD_BYTES = 2_000;
     private static final Duration CHECKPOINT_TIME = Duration.ofSeconds(70);
 
-    private final SharedGroup group = new SharedGroup(Seeds.or(761), 3, 4_000);
+    /** Leaders avoid a wrong clock. */
+    private final SharedGroup group =
+            new SharedGroup(Seeds.or(761), 3, 4_000, starting -> starting.clockErrorAtStart = Duration.ZERO);
+
     private final World world = group.world;
     private final SimulatedClient client = group.client;
 
