@@ -9,8 +9,12 @@ import dev.natsbroker.broker.runtime.Seeded;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Streams that a server had before its cluster was founded. */
@@ -30,15 +34,8 @@ class AdoptionTest {
             cluster.client.insist("STREAM.CREATE.s" + i, "{'name':'s" + i + "'}", any -> true);
         }
         world.runFor(Duration.ofSeconds(1));
-        List<SimulatedServer> before = List.copyOf(world.servers.values());
-        before.forEach(SimulatedServer::kill);
-        for (SimulatedServer server : before) {
-            SimulatedDisk disk = server.disk.image(false);
-            Folders.remove(disk, SimulatedServer.STORE.resolve("jetstream/cluster"));
-            cluster.start(server.name, disk);
-        }
 
-        SimulatedServer follower = awaitAdoptingFollower(world);
+        SimulatedServer follower = restartUntilAFollowerAdopts(cluster);
         follower.isLagging = true;
         world.runFor(Duration.ofSeconds(1));
         follower.streamThread.busyDuring(() -> {
@@ -52,17 +49,33 @@ class AdoptionTest {
         assertThat(world.story).noneMatch(line -> line.contains("is not served"));
     }
 
-    private static SimulatedServer awaitAdoptingFollower(World world) {
-
-        for (int i = 0; i < 10_000; i++) {
-            for (SimulatedServer server : world.servers.values()) {
-                if (server.ask(node -> CompletableFuture.completedFuture(isAdoptingFollower(node, server.name)))) {
-                    return server;
-                }
+    /** Now and then both followers get all their entries at once. */
+    private static SimulatedServer restartUntilAFollowerAdopts(ClusterSimulation cluster) throws IOException {
+        World world = cluster.world;
+        for (int attempt = 0; attempt < 5; attempt++) {
+            List<SimulatedServer> before = List.copyOf(world.servers.values());
+            before.forEach(SimulatedServer::kill);
+            for (SimulatedServer server : before) {
+                SimulatedDisk disk = server.disk.image(false);
+                Folders.remove(disk, SimulatedServer.STORE.resolve("jetstream/cluster"));
+                cluster.start(server.name, disk);
             }
-            world.runFor(Duration.ofMillis(5));
+            Optional<SimulatedServer> follower = awaitAdoptingFollower(world);
+            if (follower.isPresent()) {
+                return follower.get();
+            }
         }
         throw new AssertionError("No follower adopts streams: " + world.story);
+    }
+
+    private static Optional<SimulatedServer> awaitAdoptingFollower(World world) {
+        Map<SimulatedServer, ClusterNode> nodes = new LinkedHashMap<>();
+        world.servers.values().forEach(server -> nodes.put(server, server.ask(CompletableFuture::completedFuture)));
+        Supplier<Optional<SimulatedServer>> adopting = () -> nodes.keySet().stream()
+                .filter(server -> isAdoptingFollower(nodes.get(server), server.name))
+                .findFirst();
+        world.runUntil(Duration.ofMinutes(1), () -> adopting.get().isPresent()); // that lasts a few milliseconds
+        return adopting.get();
     }
 
     /** Whether it has seen some of its streams in the catalog, and waits for the others. */

@@ -21,7 +21,7 @@ class ExpiredDuringAStopTest {
     private static final int MESSAGES = 1_500;
     private static final String GET = SimulatedClient.DIRECT_GET + "s";
 
-    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3)).found();
+    private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
     private final World world = cluster.world;
     private final SimulatedClient client = cluster.client;
     private final List<Heard> heard = new ArrayList<>();
@@ -33,7 +33,8 @@ class ExpiredDuringAStopTest {
     }
 
     private void fillStream(String setting, String header) {
-        world.servers.values().forEach(server -> server.clockError = Duration.ZERO);
+        world.clockErrorAtStart = Duration.ZERO;
+        cluster.found();
         client.insist(
                 "STREAM.CREATE.s", "{'name':'s','num_replicas':3,'allow_direct':true," + setting + "}", any -> true);
         client.insist(
@@ -59,7 +60,6 @@ class ExpiredDuringAStopTest {
         // when
         for (SimulatedServer server : servers) {
             cluster.start(server.name, server.disk.image(true));
-            world.servers.get(server.name).clockError = Duration.ZERO;
         }
         assertThat(world.runUntil(Duration.ofMinutes(1), this::hasConsumer)).isTrue();
         for (int i = 0; i < 100; i++) {

@@ -23,6 +23,7 @@ class HeaderKeysTest {
 
     /** Messages 1 and 3 are delivered, and 2 and 4 are deferred behind them. */
     private List<Heard> deliverTwoKeys(int replicas, int bytes) {
+        world.clockErrorAtStart = Duration.ZERO; // an hour more would end the ack wait
         cluster.found();
         configureStream("CREATE", replicas, "");
         configureConsumer(10);
@@ -92,6 +93,11 @@ class HeaderKeysTest {
         String first = servers().path("leader").asString();
 
         client.insist("STREAM.PEER.REMOVE.s", "{'peer':'" + first + "'}", any -> true);
+        // The stream's leader may learn of the move later than the client.
+        client.insist(
+                "STREAM.INFO.s",
+                "",
+                info -> !info.at("/cluster/leader").asString(first).equals(first));
         cluster.awaitHealth();
 
         assertThat(servers().path("leader").asString()).isNotEqualTo(first);

@@ -28,8 +28,8 @@ class OperatorWarningsTest {
     @BeforeEach
     void startServers() {
         world.blobs = BlobOptions.DEFAULT; // damage is done to the messages in a segment
+        world.clockErrorAtStart = Duration.ZERO;
         cluster.found();
-        world.servers.values().forEach(server -> server.clockError = Duration.ZERO);
     }
 
     private List<String> linesOf(String server, String text) {
