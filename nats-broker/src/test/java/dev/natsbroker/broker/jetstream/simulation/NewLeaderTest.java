@@ -42,7 +42,7 @@ class NewLeaderTest {
     private final List<Heard> heard = new ArrayList<>();
 
     NewLeaderTest(long seed, Change change) {
-        this.cluster = new ClusterSimulation(seed, List.of(3)).found();
+        this.cluster = new ClusterSimulation(seed, List.of(3));
         this.world = cluster.world;
         this.client = cluster.client;
         this.change = change;
@@ -56,8 +56,9 @@ class NewLeaderTest {
     }
 
     @BeforeEach
-    void setClocks() {
-        world.servers.values().forEach(server -> server.clockError = Duration.ZERO);
+    void startServers() {
+        world.clockErrorAtStart = Duration.ZERO;
+        cluster.found();
     }
 
     @AfterEach
@@ -141,7 +142,6 @@ class NewLeaderTest {
 
     private void restart(SimulatedServer server) {
         cluster.start(server.name, server.disk.image(true));
-        world.servers.get(server.name).clockError = Duration.ZERO;
     }
 
     /** A push consumer waits for a subscription to its very subject. */
