@@ -140,7 +140,7 @@ public final class LeadershipTransfer {
                     .toException();
         }
         leaving.put(key, successor);
-        StepDown stepDown = new StepDown(cluster, streamOwners, queries, review, stream, successor);
+        StepDown stepDown = new StepDown(cluster, streamOwners, queries, review, stream, successor, leaving.values());
         stepDown.start();
         return stepDown.result().whenComplete((done, failure) -> leaving.remove(key));
     }

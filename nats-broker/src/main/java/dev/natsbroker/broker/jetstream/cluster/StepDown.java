@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.operation.OperationState;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -78,21 +79,27 @@ final class StepDown extends ClusterOperation<StepDown.Step> {
     private final Consumer<StreamKey> review;
     private final StreamRecord stream;
     private final StepDownDecisions.Request request;
+    private final Collection<String> chosen;
     private @Nullable StreamReplica withdrawn;
 
-    /** @param review starts a stream again if it may run */
+    /**
+     * @param review starts a stream again if it may run
+     * @param chosen a live view of the successors of this server's step-downs
+     */
     StepDown(
             ClusterContext cluster,
             StreamOwners streamOwners,
             StreamQueries queries,
             Consumer<StreamKey> review,
             StreamRecord stream,
-            String successor) {
+            String successor,
+            Collection<String> chosen) {
         super(cluster, "step-down", stream.key(), Step.CHOOSING_GROUP, Step.FAILED);
         this.streamOwners = streamOwners;
         this.queries = queries;
         this.review = review;
         this.stream = stream;
+        this.chosen = chosen;
         this.request =
                 new StepDownDecisions.Request(stream.key(), stream.assignment().copy(), successor);
     }
@@ -160,7 +167,11 @@ final class StepDown extends ClusterOperation<StepDown.Step> {
         if (hasPassed(DEADLINE)) {
             return Retries.unavailable();
         }
-        return next(siblings.unused() == null && siblings.mayGrow() ? Step.ADDING_GROUP : Step.TRANSFERRING_GROUP);
+        GroupRecord unused = siblings.unused();
+        if (unused != null && chosen.contains(cluster.livePeers().leaderOf(unused.id()))) {
+            return after(RETRY, Step.CHOOSING_GROUP); // another step-down is about to move its stream there
+        }
+        return next(unused == null && siblings.mayGrow() ? Step.ADDING_GROUP : Step.TRANSFERRING_GROUP);
     }
 
     private CompletableFuture<Boolean> transferGroup() {

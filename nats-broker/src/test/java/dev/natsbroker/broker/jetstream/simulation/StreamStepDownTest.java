@@ -23,12 +23,14 @@ class StreamStepDownTest {
     private static final int PAYLOAD_BYTES = 2_000;
     private static final Duration CHECKPOINT_TIME = Duration.ofSeconds(70);
 
-    /** Leaders avoid a wrong clock. */
-    private final SharedGroup group =
-            new SharedGroup(Seeds.or(761), 3, 4_000, starting -> starting.clockErrorAtStart = Duration.ZERO);
-
+    private final SharedGroup group = start(Seeds.or(761));
     private final World world = group.world;
     private final SimulatedClient client = group.client;
+
+    /** With right clocks, since leaders avoid a wrong one. */
+    private static SharedGroup start(long seed) {
+        return new SharedGroup(seed, 3, 4_000, world -> world.clockErrorAtStart = Duration.ZERO);
+    }
 
     @AfterEach
     void expectNoFaults() {
@@ -119,6 +121,12 @@ class StreamStepDownTest {
         group.restart(returned, false);
         group.cluster.awaitHealth();
         String leader = group.leaderOf(group.neighbour);
+        String third = world.servers.keySet().stream()
+                .filter(server -> !server.equals(leader) && !server.equals(returned))
+                .findFirst()
+                .orElseThrow();
+        group.create("more");
+        group.lead("more", third); // or it might lead as few
 
         stepDown("s", "");
 
@@ -128,6 +136,18 @@ class StreamStepDownTest {
 
     @Test
     void shouldDivideStreamsThatStepDownAtOnceAmongTheOtherServers() {
+        assertDividesStreams(group);
+    }
+
+    /** With this seed one server leads all groups, so that both successors want the same new one. */
+    @Test
+    void shouldNotTakeTheGroupThatAnotherStepDownIsAboutToUse() {
+        assertDividesStreams(start(18));
+    }
+
+    private static void assertDividesStreams(SharedGroup group) {
+        World world = group.world;
+        SimulatedClient client = group.client;
         world.failsTransfers = false;
         IntStream.range(0, 12).forEach(number -> group.create("more" + number));
         String leader = group.leaderOf("s");
