@@ -118,6 +118,7 @@ final class AdversarialGroup {
         List<Member> candidates = members.values().stream()
                 .filter(this::mayLead)
                 .filter(this::hasSyncedElection)
+                .filter(member -> !world.outvoted.contains(member.server.name))
                 .toList();
         if (leader == null && !candidates.isEmpty() && world.hasPassed(LEASE, committedAt)) {
             elect(world.any(candidates));

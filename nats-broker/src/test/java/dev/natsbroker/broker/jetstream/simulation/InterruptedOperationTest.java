@@ -79,10 +79,13 @@ class InterruptedOperationTest {
             group.restart(successor, false);
             group.cluster.awaitHealth();
             group.world.runFor(Duration.ofSeconds(2));
+            group.world.outvoted.add(successor); // nor a new one
         }
 
         group.orderStepDown("s", successor);
-        new PowerCut(group.cluster, "step-down", state).restart();
+        PowerCut cut = new PowerCut(group.cluster, "step-down", state).await();
+        group.world.outvoted.clear();
+        cut.restart();
 
         assertWhole(group);
     }

@@ -69,6 +69,17 @@ final class SpreadStreams {
         return Collections.frequency(leaders().values(), server);
     }
 
+    List<AdversarialGroup> logsLedBy(String server) {
+        return names.stream()
+                .map(name ->
+                        client.insist("STREAM.INFO." + name, "", any -> true).path("cluster"))
+                .filter(group -> group.path("leader").asString().equals(server))
+                .map(group -> group.path("raft_group").asString())
+                .distinct()
+                .map(group -> cluster.logOf(group.substring(group.lastIndexOf('-') + 1)))
+                .toList();
+    }
+
     /** The numbers of streams, in the order of the servers. */
     List<Integer> led() {
         return world.servers.keySet().stream().map(this::ledBy).toList();

@@ -41,6 +41,9 @@ final class World implements ClusterClock {
     /** How long a sync takes on the servers with slow disks. */
     final Map<String, Duration> syncTimes = new TreeMap<>();
 
+    /** These servers lose every election, and so lead only by a transfer. */
+    final Set<String> outvoted = new TreeSet<>();
+
     /** These servers can write nothing to their logs. */
     final Set<String> readOnly = new TreeSet<>();
 
