@@ -31,13 +31,13 @@ sources_of_suite() {
 
 # Prints the modules that the arguments name, and all that those depend on.
 with_dependencies() {
-  local found=("$@") next each
-  for ((next = 0; next < ${#found[@]}; next++)); do
-    for each in $(sed -n 's,.*<artifactId>\(nats-.*\)</artifactId>,\1,p' "${found[next]}/pom.xml"); do
-      [[ ! -f $each/pom.xml ]] || contains "$each" "${found[@]}" || found+=("$each")
+  local reached=("$@") next each
+  for ((next = 0; next < ${#reached[@]}; next++)); do
+    for each in $(sed -n 's,.*<artifactId>\(nats-.*\)</artifactId>,\1,p' "${reached[next]}/pom.xml"); do
+      [[ ! -f $each/pom.xml ]] || contains "$each" "${reached[@]}" || reached+=("$each")
     done
   done
-  printf '%s\n' "${found[@]}"
+  printf '%s\n' "${reached[@]}"
 }
 
 # Prints what is on the class path of those modules: all but the code of tests, unless a module shares that as a jar.
@@ -88,6 +88,6 @@ inputs_of() {
   else
     own+=(".ci/check-$1")
   fi
-  # shellcheck disable=SC2086 # lists of modules
+  # shellcheck disable=SC2046,SC2086 # lists of modules
   printf '%s\n' "${own[@]}" $tested $(class_path_inputs $tested $used) ${tested:+.ci/fetch-nats-server} .ci/lib .mvn pom.xml LICENSE
 }
