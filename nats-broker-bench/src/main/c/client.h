@@ -15,6 +15,20 @@ static size_t lastNumber(const char *line, size_t n) { // the payload length end
     return v;
 }
 
+static void countError(const char *text, size_t n) {
+    errors++;
+    if (!firstError[0]) snprintf(firstError, sizeof firstError, "%.*s", (int)(n < 200 ? n : 200), text);
+}
+
+// Prints the last members of a result in JSON, and its end.
+static void printErrors(void) {
+    printf(",\"errors\":%ld,\"first_error\":\"", errors);
+    for (char *p = firstError; *p; p++)
+        if (*p == '"' || *p == '\\') printf("\\%c", *p);
+        else putchar(*p < ' ' ? ' ' : *p);
+    printf("\"}\n");
+}
+
 static void parse(Conn *c) {
     size_t pos = 0;
     while (pos < c->inLen) {
@@ -49,10 +63,7 @@ static void parse(Conn *c) {
             puts_(c, "PONG\r\n");
             flush(c);
         } else if (!strncmp(line, "PONG", 4)) c->pong++;
-        else if (!strncmp(line, "-ERR", 4)) {
-            errors++;
-            if (!firstError[0]) snprintf(firstError, sizeof firstError, "%.*s", (int)(n < 200 ? n : 200), line);
-        }
+        else if (!strncmp(line, "-ERR", 4)) countError(line, n);
         pos = end + 1 - c->in;
     }
     memmove(c->in, c->in + pos, c->inLen - pos);
@@ -66,8 +77,7 @@ static void sync_(Conn *c) {
     while (c->pong == before) poll_(1000);
 }
 
-static Conn *dialAt(int at) {
-    Conn *c = openSocket(at);
+static void putConnect(Conn *c) {
     char line[512];
     int n = snprintf(line, sizeof line,
                      "CONNECT "
@@ -76,6 +86,11 @@ static Conn *dialAt(int at) {
     if (user) n += snprintf(line + n, sizeof line - n, ",\"user\":\"%s\",\"pass\":\"%s\"", user, pass ? pass : "");
     snprintf(line + n, sizeof line - n, "}\r\n");
     puts_(c, line);
+}
+
+static Conn *dialAt(int at) {
+    Conn *c = openSocket(at);
+    putConnect(c);
     sync_(c);
     return c;
 }

@@ -1,4 +1,4 @@
-// The options and the state of a run of natsload or mqttload.
+// The options and the state of a run of a load generator.
 #pragma once
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -18,8 +18,17 @@
 
 typedef struct Conn Conn;
 
+// What stands between a connection and its socket. Both functions return what the system calls would.
+typedef struct {
+    ssize_t (*read)(Conn *, char *bytes, size_t n);
+    ssize_t (*write)(Conn *, const char *bytes, size_t n);
+} Layer;
+
 struct Conn {
     int fd;
+    const Layer *layer; // NULL: none
+    void *layerState;
+    int mayClose, closed; // without mayClose, a close ends the program
     char *in;
     size_t inLen, inCap;
     char *out;

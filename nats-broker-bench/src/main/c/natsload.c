@@ -142,10 +142,7 @@ static void sendJs(Conn *c) {
 static void onAck(Conn *c, const char *l, size_t ln, const char *p, size_t n) {
     (void)l;
     (void)ln;
-    if (memmem(p, n, "\"error\"", 7) || memmem(p, n, "503", 3) == p + 9) {
-        errors++;
-        if (!firstError[0]) snprintf(firstError, sizeof firstError, "%.*s", (int)(n < 200 ? n : 200), p);
-    }
+    if (memmem(p, n, "\"error\"", 7) || memmem(p, n, "503", 3) == p + 9) countError(p, n);
     if (pubs == 1) record(now() - stamps[ackSeq++ % 65536]);
     c->inflight--;
     remaining--;
@@ -195,11 +192,7 @@ static void report(uint64_t t0, uint64_t t1, long count, uint64_t cpu0, uint64_t
     if (histCount)
         printf(",\"p50_us\":%.1f,\"p90_us\":%.1f,\"p99_us\":%.1f,\"p999_us\":%.1f", percentile(.5), percentile(.9), percentile(.99),
                percentile(.999));
-    printf(",\"errors\":%ld,\"first_error\":\"", errors);
-    for (char *p = firstError; *p; p++)
-        if (*p == '"' || *p == '\\') printf("\\%c", *p);
-        else putchar(*p);
-    printf("\"}\n");
+    printErrors();
     exit(errors ? 3 : 0);
 }
 

@@ -14,12 +14,14 @@ static void arm(Conn *c, int write) {
 
 static void flush(Conn *c) {
     while (c->outOff < c->outLen) {
-        ssize_t n = write(c->fd, c->out + c->outOff, c->outLen - c->outOff);
+        size_t left = c->outLen - c->outOff;
+        ssize_t n = c->layer ? c->layer->write(c, c->out + c->outOff, left) : write(c->fd, c->out + c->outOff, left);
         if (n < 0) {
             if (errno == EAGAIN) {
                 arm(c, 1);
                 return;
             }
+            if (c->mayClose) return; // the next read notices it
             die("write");
         }
         c->outOff += n;
@@ -48,15 +50,18 @@ static void readable(Conn *c) {
             c->inCap = c->inCap ? c->inCap * 2 : (strcmp(mode, "conns") ? 262144 : 131072);
             c->in = realloc(c->in, c->inCap);
         }
-        ssize_t n = read(c->fd, c->in + c->inLen, c->inCap - c->inLen);
+        size_t room = c->inCap - c->inLen;
+        ssize_t n = c->layer ? c->layer->read(c, c->in + c->inLen, room) : read(c->fd, c->in + c->inLen, room);
+        if (n < 0 && errno == EAGAIN) return;
+        if (n <= 0 && c->mayClose) {
+            c->closed = 1;
+            return;
+        }
         if (n == 0) {
             fprintf(stderr, "server closed the connection; %s\n", firstError);
             exit(1);
         }
-        if (n < 0) {
-            if (errno == EAGAIN) return;
-            die("read");
-        }
+        if (n < 0) die("read");
         c->inLen += n;
         int more = c->inLen == c->inCap;
         parse(c);
@@ -74,8 +79,8 @@ static void poll_(int timeoutMs) {
     }
 }
 
-static Conn *openSocket(int at) {
-    Conn *c = calloc(1, sizeof *c);
+// Returns whether the server has accepted. The socket blocks until it is watched.
+static int connectSocket(Conn *c, int at) {
     struct sockaddr_in a = {.sin_family = AF_INET, .sin_port = htons(at)};
     inet_pton(AF_INET, host, &a.sin_addr);
     c->fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -89,12 +94,22 @@ static Conn *openSocket(int at) {
         setsockopt(c->fd, IPPROTO_IP, 24 /* IP_BIND_ADDRESS_NO_PORT */, &one, sizeof one);
         bind(c->fd, (void *)&s, sizeof s);
     }
-    if (connect(c->fd, (void *)&a, sizeof a)) die("connect");
+    if (connect(c->fd, (void *)&a, sizeof a)) return 0;
     int one = 1;
     setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+    return 1;
+}
+
+static void watch(Conn *c) {
     fcntl(c->fd, F_SETFL, O_NONBLOCK);
     struct epoll_event e = {.events = EPOLLIN, .data.ptr = c};
     epoll_ctl(ep, EPOLL_CTL_ADD, c->fd, &e);
+}
+
+static Conn *openSocket(int at) {
+    Conn *c = calloc(1, sizeof *c);
+    if (!connectSocket(c, at)) die("connect");
+    watch(c);
     conns[connCount++] = c;
     return c;
 }
