@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from compare import start_cluster, start_single
+from processor import thread_nanos
 from servers import Client, Failure, LoadGenerator, Workspace, add_selection, selected
 
 
@@ -51,17 +52,6 @@ FRAME = re.compile(r"^\s+([\w.$]+)\.[\w$<>]+\(.*\) line: (\d+)", re.MULTILINE)
 # Any other lock counts as shared by all. Each loop and each Raft group has one of these to itself, and the last are the recorder's.
 OWN_LOCKS = ("io.netty.util.concurrent.SingleThreadEventExecutor$", "dev.natsbroker.broker.replication.ratis.",
              "dev.natsbroker.broker.replication.log.", "org.apache.ratis.", "jdk.jfr.")
-
-
-def thread_nanos(server):
-    """The processor time of each thread, by its id and name."""
-    times = {}
-    for task in Path(f"/proc/{server.process.pid}/task").iterdir():
-        try:
-            times[task.name, (task / "comm").read_text().strip()] = int((task / "schedstat").read_text().split()[0])
-        except OSError:
-            pass  # it has ended
-    return times
 
 
 def user_nanos(server):
@@ -174,9 +164,9 @@ def measure(executable, scenario, scale):
 
         load()  # until the code is compiled
         recording = Recording(server, workspace.new_folder())
-        before, user_before = thread_nanos(server), user_nanos(server)
+        before, user_before = thread_nanos(server.process), user_nanos(server)
         messages = load() * scenario.messages_each
-        nanos = {thread: time - before.get(thread, 0) for thread, time in thread_nanos(server).items()}
+        nanos = {thread: time - before.get(thread, 0) for thread, time in thread_nanos(server.process).items()}
         user = user_nanos(server) - user_before
         divided, shared = divide(nanos)
         shared.update({name: share * user for name, share in shares_of_locks(recording).items()})

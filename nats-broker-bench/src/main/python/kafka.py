@@ -19,7 +19,8 @@ from pathlib import Path
 
 from compare import start_cluster, start_single
 from floor import Floor, measure_floor
-from servers import HOST, Failure, Workspace, add_selection, cpu_seconds, free_ports, selected, wait_until
+from processor import cpu_seconds
+from servers import HOST, Failure, Workspace, add_selection, free_ports, selected, wait_until
 
 SIDES = ["kafka", "kafka-sync", "kafka-share", "ours"]
 WARM_UP = 2

@@ -1,29 +1,57 @@
 """Server processes on the loopback interface, a small client, and the load generator. Linux only: the measurements come from /proc."""
 import collections
 import contextlib
+import errno
+import itertools
 import json
-import os
+import random
 import shutil
+import signal
 import socket
+import ssl
 import subprocess
+import sys
 import tempfile
 import time
 import urllib.request
 import uuid
 from pathlib import Path
 
+from processor import cpu_seconds
+
 HOST = "127.0.0.1"
 TIMEOUT_SECONDS = 300
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+# Below the ports of outgoing connections, one of which could take that of a server while it restarts.
+PORTS = itertools.cycle(random.sample(range(20_000, 32_000), 12_000))
 
 
 class Failure(Exception):
     """A measurement that produced no result."""
 
 
+def run_program(name, main):
+    """Exits with the status that `main` returns. A signal unwinds it, so that no server stays behind."""
+    for each in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+        signal.signal(each, lambda number, _: sys.exit(128 + number))
+    try:
+        sys.exit(main())
+    except (Failure, OSError, subprocess.SubprocessError) as problem:
+        sys.exit(f"{name}: {problem}")
+
+
 def free_ports(count):
-    with contextlib.ExitStack() as held:
-        return [held.enter_context(socket.create_server((HOST, 0))).getsockname()[1] for _ in range(count)]
+    return list(itertools.islice(filter(is_free, PORTS), count))
+
+
+def is_free(port):
+    try:
+        socket.create_server((HOST, port)).close()
+        return True
+    except OSError as problem:
+        if problem.errno != errno.EADDRINUSE:
+            raise
+        return False
 
 
 def wait_until(what, condition, pause=0.005):
@@ -43,11 +71,6 @@ def page(port, path):
         return {}
 
 
-def cpu_seconds(process):
-    fields = Path(f"/proc/{process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 class Server:
     """One process. A launcher must exec the server, since its pid is measured."""
 
@@ -60,14 +83,20 @@ class Server:
     def start(self):
         """Returns the seconds from exec to INFO."""
         begin = time.monotonic()
-        with open(self.log, "a") as log:
-            self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT)
+        self.launch()
         wait_until(f"a greeting from {self.command[0]}", self._greets)
         return time.monotonic() - begin
 
-    def _greets(self):
+    def launch(self, **popen_options):
+        with open(self.log, "a") as log:
+            self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT, **popen_options)
+
+    def check_running(self):
         if self.process.poll() is not None:
             raise Failure(f"{' '.join(self.command)} ended with {self.process.returncode}:\n{self.log.read_text()[-2000:]}")
+
+    def _greets(self):
+        self.check_running()
         try:
             with socket.create_connection((HOST, self.port), TIMEOUT_SECONDS) as connection:
                 return self.is_ready(connection)
@@ -113,16 +142,21 @@ class Workspace(contextlib.ExitStack):
 
 
 Message = collections.namedtuple("Message", "reply payload")
+Login = collections.namedtuple("Login", "user password certificate")  # with TLS, which trusts that certificate
 
 
 class Client:
-    def __init__(self, server):
-        self.socket = socket.create_connection((HOST, server.port), TIMEOUT_SECONDS)
+    def __init__(self, server, login=None, timeout=TIMEOUT_SECONDS):
+        self.socket = socket.create_connection((HOST, server.port), timeout)
+        connect = {"verbose": False}
+        if login:
+            self._start_tls(login.certificate)
+            connect.update({"user": login.user, "pass": login.password})
         self.input = self.socket.makefile("rb")
         self.unread = collections.defaultdict(collections.deque)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.inbox = f"_INBOX.{uuid.uuid4().hex}"
-        self.send(f'CONNECT {{"verbose":false}}\r\nSUB {self.inbox} 0\r\n'.encode())
+        self.send(f"CONNECT {json.dumps(connect)}\r\nSUB {self.inbox} 0\r\n".encode())
 
     def send(self, commands):
         """Returns when the server has processed them."""
@@ -143,6 +177,11 @@ class Client:
         self.input.close()
         self.socket.close()
 
+    def _start_tls(self, certificate):
+        with self.socket.makefile("rb") as plain:
+            plain.readline()  # INFO
+        self.socket = ssl.create_default_context(cafile=certificate).wrap_socket(self.socket, server_hostname=HOST)
+
     def _read_operation(self):
         line = self.input.readline()
         if not line or line.startswith(b"-ERR"):
@@ -155,14 +194,19 @@ class Client:
         return line
 
 
+def compile_c(folder, name, *flags):
+    """Returns the path of the result."""
+    if not shutil.which("cc"):
+        raise Failure("the load generator needs a C compiler: install gcc or clang")
+    subprocess.run(["cc", "-O2", "-o", folder / name, Path(__file__).parent.parent / "c" / f"{name}.c", *flags], check=True)
+    return folder / name
+
+
 class LoadGenerator:
     """natsload or mqttload, compiled into a directory."""
 
     def __init__(self, folder, name="natsload"):
-        if not shutil.which("cc"):
-            raise Failure("the load generator needs a C compiler: install gcc or clang")
-        self.program = folder / name
-        subprocess.run(["cc", "-O2", "-o", self.program, Path(__file__).parent.parent / "c" / f"{name}.c"], check=True)
+        self.program = compile_c(folder, name)
 
     def run(self, servers, arguments):
         """Puts load on the first server, and measures the CPU time of all servers."""
@@ -184,6 +228,7 @@ def selected(parser, options, scenarios):
     for name in names:
         if name not in scenarios:
             parser.error(f"there is no scenario {name}; choose from {', '.join(scenarios)}")
-    if options.scale <= 0 or options.rounds < 1:
-        parser.error(f"the scale ({options.scale}) and the rounds ({options.rounds}) must be above 0")
+    for option in ("scale", "rounds", "seconds"):
+        if getattr(options, option, 1) <= 0:
+            parser.error(f"the {option} ({getattr(options, option)}) must be above 0")
     return names
