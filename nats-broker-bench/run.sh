@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Benchmarks; docs/performance.md has their results. Builds what it needs, unless the first argument is --no-build.
 # PEER is the path of the executable to compare with, e.g. that of a nats-server.
+#   nats-broker-bench/run.sh steady PEER              latency and cost at fixed rates, with TLS and through restarts, compared with a nats-server
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       messages, requests and streams on our server, compared with another one
 #   nats-broker-bench/run.sh cluster PEER [ROUNDS]    routes and replicated streams on three servers of each kind
 #   nats-broker-bench/run.sh mqtt PEER [ROUNDS]       MQTT messages and sessions, compared with a nats-server and with Mosquitto
 #   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
 #   nats-broker-bench/run.sh ceiling                  the time of the threads and locks that all cores share, and the rate that it allows
 #   nats-broker-bench/run.sh release [ROUNDS]         load and cluster, compared with the last release; marks what costs over a tenth more
+#   nats-broker-bench/run.sh plot SVG JSON...         latency by percentile, from the runs that steady has saved
 #   nats-broker-bench/run.sh soak [MINUTES]           an hour of streams, consumers and connections that come and go; memory must be level
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
 #   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
@@ -16,7 +18,8 @@
 #   nats-broker-bench/run.sh kafka [ROUNDS]           a Spring application that writes and reads one log, compared with Apache Kafka
 #   nats-broker-bench/run.sh log-app ADDRESS REPLICAS that application alone, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
-# The first five need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
+# The first six need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
+# steady also needs OpenSSL and its headers. plot needs only Python, and takes --only.
 # release needs the same and Git, and takes --scale.
 # kafka needs Linux and Python, and takes these too. soak needs Linux, Python and a JDK, and takes --help.
 set -euo pipefail
@@ -63,6 +66,10 @@ newest_java() {
   if [[ -n $release ]]; then echo "${release%%/release:*}/bin/java"; else echo java; fi
 }
 
+run_module() {
+  PYTHONPATH=$programs exec python3 -B -m "$@"
+}
+
 builds=yes
 if [[ ${1:-} == --no-build ]]; then
   builds=no
@@ -70,6 +77,12 @@ if [[ ${1:-} == --no-build ]]; then
 fi
 [[ " $* " != *' --help '* ]] || builds=no
 case ${1:-} in
+  steady)
+    [[ $# -ge 2 ]] || usage
+    build_server
+    run_module steady "$server" "${@:2}" ;;
+  plot)
+    run_module steady.plot "${@:2}" ;;
   load | cluster)
     [[ $# -ge 2 ]] || usage
     build_server
