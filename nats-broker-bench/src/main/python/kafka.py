@@ -17,6 +17,7 @@ import sys
 import time
 from pathlib import Path
 
+from application import Application, failure, start
 from compare import start_cluster, start_single
 from floor import Floor, measure_floor
 from processor import cpu_seconds
@@ -29,7 +30,6 @@ BYTES = 256_000_000
 SINGLE_MESSAGES = 2_000
 MESSAGES_OF_THREADS = 64_000
 WAITERS = {"one": 1, "threads": 32}  # as in Log.java
-APPLICATIONS = "dev.natsbroker.bench.spring."
 COLUMNS = "{:<12}{:<8}{:>12}{:>12}{:>12}"
 POM = """<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>kafka</artifactId><version>1</version><dependencies>
 <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>{version}</version></dependency>
@@ -62,19 +62,6 @@ def kafka_libraries(classpath):
     return f"{folder}/lib/*"
 
 
-def start(workspace, command, **pipes):
-    """Starts a process that ends with the workspace; what it logs is shown if the measurement fails."""
-    with open(workspace.folder / "processes.log", "a") as log:
-        process = subprocess.Popen(command, text=True, **{"stdout": log, "stderr": log, **pipes})
-    workspace.callback(process.wait)
-    workspace.callback(process.kill)
-    return process
-
-
-def failure(workspace, what):
-    return Failure(f"{what}:\n{(workspace.folder / 'processes.log').read_text()[-3000:]}")
-
-
 def start_kafka(workspace, options, libraries, syncs):
     """Returns the processes, and the port of the first."""
     ports = free_ports(2 * options.servers)
@@ -100,7 +87,7 @@ def start_kafka(workspace, options, libraries, syncs):
 
 
 def start_side(workspace, side, options):
-    """Returns the processes of the servers, and that of the application."""
+    """Returns the processes of the servers, and the application."""
     if side == "ours":
         servers = start_single(workspace, options.ours, side, "") if options.servers == 1 else start_cluster(workspace, options.ours, side, "", options.servers)
         processes, port = [server.process for server in servers], servers[0].port
@@ -113,15 +100,14 @@ def start_side(workspace, side, options):
         processes, port = start_kafka(workspace, options, libraries, syncs=side == "kafka-sync")
         classpath, properties = f"{options.classpath.split(':')[0]}:{libraries}", [str(options.partitions)]
         application = "KafkaShareLog" if side == "kafka-share" else "KafkaLog"
-    command = [options.java, "-cp", classpath, APPLICATIONS + application, f"{HOST}:{port}", str(options.replicas), *properties]
-    return processes, start(workspace, command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    return processes, Application(workspace, options.java, classpath, application, f"{HOST}:{port}", str(options.replicas), *properties)
 
 
 class Side:
     """The servers of one system, and its application."""
 
     def __init__(self, workspace, name, options):
-        self.workspace, self.name, self.size = workspace, name, options.size
+        self.name, self.size = name, options.size
         self.servers, self.application = start_side(workspace, name, options)
 
     def round(self, log, counts):
@@ -138,14 +124,12 @@ class Side:
 
     def _run(self, step, log, count=1):
         before = self._clocks()
-        print(step, log, count, self.size, file=self.application.stdin, flush=True)
-        if "done\n" not in iter(self.application.stdout.readline, ""):
-            raise failure(self.workspace, f"the application of {self.name} has ended in the step {step}")
+        self.application.run(step, log, count, self.size)
         seconds, of_application, *of_servers = (end - begin for begin, end in zip(before, self._clocks()))
         return count / seconds, *(each * 1e9 / count for each in (sum(of_servers), of_application, *sorted(of_servers, reverse=True)))
 
     def _clocks(self):
-        return time.monotonic(), cpu_seconds(self.application), *map(cpu_seconds, self.servers)
+        return time.monotonic(), cpu_seconds(self.application.process), *map(cpu_seconds, self.servers)
 
 
 def main():
