@@ -1,6 +1,7 @@
 // Latencies, and the CPU time and memory of the servers.
 #pragma once
 #include "common.h"
+#include <glob.h>
 
 // latency histogram: 64 sub-buckets per power of two, nanoseconds
 static uint64_t hist[64 * 64];
@@ -27,24 +28,51 @@ static double percentile(double p) {
 }
 
 static uint64_t cpuOfOne(int pid) { // nanoseconds of user+system time
-    char path[64], buf[1024];
-    snprintf(path, sizeof path, "/proc/%d/stat", pid);
+    clockid_t clock;
+    struct timespec t;
+    if (clock_getcpuclockid(pid, &clock) || clock_gettime(clock, &t)) return 0;
+    return (uint64_t)t.tv_sec * 1000000000ull + t.tv_nsec;
+}
+
+// The threads of JIT compilers whose time is left out. One that has ended keeps its last time.
+enum { MAX_COMPILERS = 256 };
+static struct {
+    char *task, nanos[32];
+} compilers[MAX_COMPILERS];
+static int compilerCount;
+
+static int readOfTask(const char *task, const char *file, char *line, int room) {
+    char path[96];
+    snprintf(path, sizeof path, "%s/%s", task, file);
     FILE *f = fopen(path, "r");
-    if (!f) return 0;
-    size_t n = fread(buf, 1, sizeof buf - 1, f);
-    fclose(f);
-    buf[n] = 0;
-    char *p = strrchr(buf, ')');
-    if (!p) return 0;
-    unsigned long u = 0, s = 0;
-    sscanf(p + 2, "%*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &u, &s);
-    return (uint64_t)(u + s) * (1000000000ull / sysconf(_SC_CLK_TCK));
+    int found = f && fgets(line, room, f);
+    if (f) fclose(f);
+    return found;
+}
+
+static void leaveOutCompilers(int pid) {
+    char pattern[64], name[32];
+    glob_t tasks;
+    snprintf(pattern, sizeof pattern, "/proc/%d/task/*", pid);
+    if (glob(pattern, 0, NULL, &tasks)) return;
+    for (char **task = tasks.gl_pathv; *task && compilerCount < MAX_COMPILERS; task++)
+        if (readOfTask(*task, "comm", name, sizeof name) && strstr(name, "CompilerThre")) compilers[compilerCount++].task = strdup(*task);
+    globfree(&tasks);
+}
+
+static uint64_t compilerCpu(void) {
+    uint64_t sum = 0;
+    for (int i = 0; i < compilerCount; i++) {
+        readOfTask(compilers[i].task, "schedstat", compilers[i].nanos, sizeof compilers[i].nanos);
+        sum += strtoull(compilers[i].nanos, NULL, 10);
+    }
+    return sum;
 }
 
 static uint64_t serverCpu(void) {
     uint64_t sum = 0;
     for (int i = 0; i < serverCount; i++) sum += cpuOfOne(serverPids[i]);
-    return sum;
+    return sum - compilerCpu();
 }
 
 static long rssOfOne(int pid) { // KiB

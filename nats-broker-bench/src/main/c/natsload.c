@@ -1,7 +1,7 @@
 // natsload: a raw-protocol load generator for any NATS-compatible server.
 //
 // One thread, epoll, no client library: it costs so little CPU that the server is what is measured.
-// With --pid it also reads the server's own CPU time (user+system) from /proc, so a run reports
+// With --pid it also reads the server's own CPU time (user+system), so a run reports
 // server nanoseconds per message, which is stable on a noisy machine where wall time is not.
 //
 // build: gcc -O2 -o natsload natsload.c
@@ -11,6 +11,7 @@
 //                 [--subport PORT]  (subscribers and responders connect there: another server of the cluster)
 //                 [--streams N]     (jspub: the publishers are divided among N existing streams, which have SUBJECT.0.> and so on)
 //                 [--inbox same|new|own]  (req: one reply subject, a new one below a wildcard, or a subscription for each request)
+//                 [--jit 0]         (leaves the time of the JIT compilers out of the server's)
 // modes: pub      P publishers, no subscribers
 //        pubsub   P publishers, S subscribers, every subscriber receives everything
 //        queue    P publishers, S subscribers in one queue group
@@ -27,7 +28,7 @@
 static char *payload;
 static long remaining;
 static const char *inbox = "same";
-static int streams, runId;
+static int streams, runId, countsJit = 1;
 
 // --- pub, pubsub, queue: push pre-rendered frames
 static char *frames;
@@ -459,6 +460,7 @@ int main(int argc, char **argv) {
         else if (!strcmp(k, "--pid"))
             for (const char *q = v; q && *q && serverCount < 16; q = strchr(q, ',') ? strchr(q, ',') + 1 : NULL)
                 serverPids[serverCount++] = atoi(q);
+        else if (!strcmp(k, "--jit")) countsJit = atoi(v);
         else if (!strcmp(k, "--user")) user = v;
         else if (!strcmp(k, "--pass")) pass = v;
         else if (!strcmp(k, "--seconds")) maxSeconds = atof(v);
@@ -467,6 +469,7 @@ int main(int argc, char **argv) {
             return 2;
         }
     }
+    for (int i = 0; !countsJit && i < serverCount; i++) leaveOutCompilers(serverPids[i]);
     struct rlimit rl = {1000000, 1000000};
     setrlimit(RLIMIT_NOFILE, &rl);
     ep = epoll_create1(0);
