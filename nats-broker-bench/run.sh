@@ -7,7 +7,8 @@
 #   nats-broker-bench/run.sh mqtt PEER [ROUNDS]       MQTT messages and sessions, compared with a nats-server and with Mosquitto
 #   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
 #   nats-broker-bench/run.sh ceiling                  the time of the threads and locks that all cores share, and the rate that it allows
-#   nats-broker-bench/run.sh release [ROUNDS]         load and cluster, compared with the last release; marks what costs over a tenth more
+#   nats-broker-bench/run.sh cost LAUNCHER [ROUNDS]   the cost of server and starter beside another build; marks what costs over a tenth more
+#   nats-broker-bench/run.sh release [ROUNDS]         the same beside the last release, which it builds with Git
 #   nats-broker-bench/run.sh plot SVG JSON...         latency by percentile, from the runs that steady has saved
 #   nats-broker-bench/run.sh soak [MINUTES]           an hour of streams, consumers and connections that come and go; memory must be level
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
@@ -18,9 +19,8 @@
 #   nats-broker-bench/run.sh kafka [ROUNDS]           a Spring application that writes and reads one log, compared with Apache Kafka
 #   nats-broker-bench/run.sh log-app ADDRESS REPLICAS that application alone, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
-# The first six need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
-# steady also needs OpenSSL and its headers. plot needs only Python, and takes --only.
-# release needs the same and Git, and takes --scale.
+# The first eight need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
+# steady, cost and release also need OpenSSL and its headers. plot needs only Python, and takes --only.
 # kafka needs Linux and Python, and takes these too. soak needs Linux, Python and a JDK, and takes --help.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -39,7 +39,12 @@ build_server() {
   [[ $builds == no ]] || "$server" --make-cache
 }
 
-# Sets version and launcher to those of the last release, whose checkout stays in the cache. A launcher builds its own server.
+build_server_and_application() {
+  [[ $builds == no ]] || build_benchmarks test
+  build_server
+}
+
+# Sets version and launcher to those of the last release, whose checkout stays in the cache.
 build_last_release() {
   local commit checkout
   read -r version commit < <(tail -n 1 "$releases")
@@ -48,7 +53,7 @@ build_last_release() {
   [[ $builds == yes || ! -x $launcher ]] || return 0
   [[ -d $checkout ]] || git clone -q --no-checkout "$root" "$checkout"
   git -C "$checkout" checkout -q --force --detach "$commit"
-  "$launcher" --make-cache
+  root=$checkout server=$launcher builds=yes build_server_and_application
 }
 
 # Sets jar and classpath, with the libraries of a Maven scope. A jar, since class archives do not support directories.
@@ -59,7 +64,7 @@ build_benchmarks() {
   classpath=$jar:$(cat "$root/nats-broker-bench/$file")
 }
 
-# Prints the Java for both sides of the comparison with Kafka: that of JAVA_HOME, or else the newest one installed.
+# Prints the Java for the applications of a comparison, and for Kafka: that of JAVA_HOME, or else the newest one installed.
 newest_java() {
   local release
   release=$(grep -sH '^JAVA_VERSION=' "${JAVA_HOME:-/nonexistent}/release" || grep -sH '^JAVA_VERSION=' /usr/lib/jvm/*/release | sort -t'"' -k2 -V | tail -n 1) || true
@@ -87,14 +92,16 @@ case ${1:-} in
     [[ $# -ge 2 ]] || usage
     build_server
     exec python3 -B "$programs/compare.py" "$1" "$server" "${@:2}" ;;
+  cost)
+    [[ $# -ge 2 ]] || usage
+    build_server_and_application
+    run_module cost "$server" "$(newest_java)" "${@:2}" ;;
   release)
-    [[ " $* " != *' --help '* && " $* " != *' --only'* ]] || usage
-    build_server
+    [[ " $* " != *' --help '* ]] || exec "$0" cost --help
+    build_server_and_application
     build_last_release
-    for kind in load cluster; do
-      echo "$kind: the peer is $version, $launcher"
-      python3 -B "$programs/compare.py" "$kind" "$server" "$launcher" "${@:2}" --mark-above 10
-    done ;;
+    echo "the peer is $version, $launcher"
+    run_module cost "$server" "$(newest_java)" "$launcher" "${@:2}" ;;
   mqtt)
     [[ $# -ge 2 ]] || usage
     build_server

@@ -111,7 +111,7 @@ def measure(generator, sides, scenario, options):
     return list(zip(*rounds[options.warm_up:]))
 
 
-def print_row(name, results, tolerance):
+def print_row(name, results):
     def medians(key):
         return [statistics.median(result.get(key, 0) for result in side) for side in results]
 
@@ -123,10 +123,8 @@ def print_row(name, results, tolerance):
 
     rate, peer_rate = medians("msgs_per_sec")
     cost, peer_cost = medians("server_ns_per_msg")
-    excess = 100 * (cost - peer_cost) / peer_cost if peer_cost else 0
-    mark = f"  COSTS {excess:.0f} % MORE" if tolerance is not None and excess > tolerance else ""
     print(COLUMNS.format(name, f"{rate:,.0f}", f"{peer_rate:,.0f}", ratio(rate, peer_rate), f"{cost:,.0f}", f"{peer_cost:,.0f}",
-                         ratio(peer_cost, cost), latencies("p50_us"), latencies("p99_us")) + mark, flush=True)
+                         ratio(peer_cost, cost), latencies("p50_us"), latencies("p99_us")), flush=True)
 
 
 def print_floor(folder, scenario, scale):
@@ -143,7 +141,6 @@ def main():
     parser.add_argument("rounds", type=int, nargs="?", default=3)
     parser.add_argument("--warm-up", type=int, default=1, metavar="ROUNDS", help="rounds that are not measured; 0 shows a server's first messages")
     parser.add_argument("--sync-always", action="store_true", help="sync_interval: always on both sides")
-    parser.add_argument("--mark-above", type=float, metavar="PERCENT", help="marks each scenario in which ours needs over that much more CPU time")
     add_selection(parser)
     options = parser.parse_args(arguments)
     names = selected(parser, options, scenarios)
@@ -159,7 +156,7 @@ def main():
             if scenario.reads not in (None, previous):
                 for side in sides:
                     run(generator, side, scenarios[scenario.reads], options.scale)
-            print_row(name, measure(generator, sides, scenario, options), options.mark_above)
+            print_row(name, measure(generator, sides, scenario, options))
             if scenario.waiters:
                 print_floor(workspace.folder, scenario, options.scale)
 
