@@ -64,7 +64,7 @@ inputs_of() {
   local tested='' used='' own=() server=nats-broker-app
   case $1 in
     quick | analysis | full | crlf | release) own=(.) ;;
-    scripts) own=(.ci .github '*/pom.xml') ;;
+    scripts) own=(.ci .github '*/pom.xml' nats-broker-bench/{run.sh,src/main/c,src/{main,test}/python}) ;;
     site) own=(site docs '*.md') ;;
     alerts) own=(helm/nats/alerts helm/src/test/prometheus) ;;
     chart) own=(helm/nats) ;;
