@@ -68,3 +68,10 @@ certificate peer '/CN=localhost' peer-ca serverAuth,clientAuth 'DNS:localhost,IP
 
 # For a name without its address. It is its own authority.
 openssl req -x509 -key peer-key.pem -out localhost.pem -days $days -subj '/CN=localhost' -addext 'subjectAltName=DNS:localhost'
+
+# Peers whose keys BoringSSL cannot verify. Each is its own authority.
+key peer-ed25519 ED25519
+key peer-p521 EC ec_paramgen_curve:P-521
+for name in peer-ed25519 peer-p521; do
+  openssl req -x509 -key $name-key.pem -out $name.pem -days $days -subj "/CN=$name" -addext 'subjectAltName=DNS:localhost,IP:127.0.0.1'
+done

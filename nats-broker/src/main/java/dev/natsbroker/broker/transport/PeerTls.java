@@ -7,7 +7,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Timers;
 import io.netty.channel.Channel;
 
-/** Mutual TLS between two servers, either of which may initiate the connection. The handshake comes first. Immutable. */
+/** Mutual TLS between two servers, either of which may initiate the connection. The handshake comes first. Thread-safe. */
 public final class PeerTls {
     private final TlsSetup accepting;
     private final TlsDialer connecting;
@@ -18,8 +18,8 @@ public final class PeerTls {
      * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public PeerTls(TlsOptions options, BrokerClock clock, ServerLog log) {
-        this.accepting = TlsSetup.withoutInfo(options, clock, log);
-        this.connecting = new TlsDialer(options, clock);
+        this.accepting = TlsSetup.ofPeers(options, clock, log);
+        this.connecting = new TlsDialer(options, clock, accepting.nativePeers());
     }
 
     /** Awaits the handshake of an inbound connection; {@code peer} must already be in the pipeline. */

@@ -3,7 +3,10 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.TlsVersion;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslSessionContext;
@@ -12,13 +15,15 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
+import io.netty.handler.ssl.util.TrustManagerFactoryWrapper;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -52,56 +57,84 @@ final class TlsContexts {
         return context;
     }
 
+    /** Creates server contexts of BoringSSL that require client certificates. They share no sessions, and the caller releases them. */
+    static Supplier<SslContext> nativeVerifyingServers(TlsOptions options, TlsCredentials credentials) {
+        TrustManagerFactory trust = trustOf(options, credentials);
+        KeyExchangeGroups groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
+        return () -> build(
+                SslContextBuilder.forServer(new TlsKeyManager(credentials.pairs()))
+                        .sslProvider(SslProvider.OPENSSL_REFCNT)
+                        .trustManager(trust)
+                        .clientAuth(ClientAuth.REQUIRE)
+                        .option(OpenSslContextOption.GROUPS, groups == null ? null : groups.nativeNames()),
+                options);
+    }
+
     /** A server context of the JDK, which does not request client certificates. */
     static SslContext jdkServer(TlsOptions options, TlsCredentials credentials) {
-        return buildServer(jdkServerBuilder(options, credentials).trustManager(noAuthorities()), options, credentials);
+        return jdkServer(options, credentials, noAuthorities().getTrustManagers(), ClientAuth.NONE);
     }
 
     /** Creates server contexts that require client certificates. They share no sessions. */
     static Supplier<SslContext> verifyingServers(TlsOptions options, TlsCredentials credentials) {
-        Consumer<SslContextBuilder> trust = trustOf(options, credentials);
+        TrustManager[] trust = trustOf(options, credentials).getTrustManagers();
         return () -> {
-            SslContextBuilder builder = jdkServerBuilder(options, credentials)
-                    .clientAuth(ClientAuth.REQUIRE)
-                    .sessionTimeout(VERIFIED_SESSION_LIFETIME.toSeconds());
-            trust.accept(builder);
-            return buildServer(builder, options, credentials);
+            SslContext context = jdkServer(options, credentials, trust, ClientAuth.REQUIRE);
+            context.sessionContext().setSessionTimeout((int) VERIFIED_SESSION_LIFETIME.toSeconds());
+            return context;
         };
     }
 
-    private static SslContextBuilder jdkServerBuilder(TlsOptions options, TlsCredentials credentials) {
+    /** Does without Netty's builder, which takes seconds to load Bouncy Castle before it makes its first server context of the JDK. */
+    private static SslContext jdkServer(
+            TlsOptions options, TlsCredentials credentials, TrustManager[] trust, ClientAuth clientAuth) {
         TlsKeyMaterial material = options.keyMaterial();
-        SslContextBuilder builder = material != null
-                ? SslContextBuilder.forServer(material.keys())
-                : SslContextBuilder.forServer(new TlsKeyManager(credentials.pairs()));
-        return builder.sslProvider(SslProvider.JDK);
+        KeyManager[] keys = material != null
+                ? material.keys().getKeyManagers()
+                : new KeyManager[] {new TlsKeyManager(credentials.pairs())};
+        return new JdkSslContext(
+                Stapling.withSwitch(Stapling.isUsed(credentials, options.stapling()), () -> jdkContext(keys, trust)),
+                false,
+                CipherSuites.of(options),
+                IdentityCipherSuiteFilter.INSTANCE,
+                ApplicationProtocolConfig.DISABLED,
+                clientAuth,
+                protocols(options.minVersion()).toArray(String[]::new),
+                false);
     }
 
-    private static SslContext buildServer(SslContextBuilder builder, TlsOptions options, TlsCredentials credentials) {
-        return Stapling.withSwitch(Stapling.isUsed(credentials, options.stapling()), () -> build(builder, options));
+    private static SSLContext jdkContext(KeyManager[] keys, TrustManager[] trust) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys, trust, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw unusable(e);
+        }
     }
 
     /** Creates client contexts, which present a certificate if there is one. They share no sessions. */
-    static Supplier<SslContext> clients(TlsOptions options, TlsCredentials credentials) {
-        Consumer<SslContextBuilder> trust = options.insecure()
-                ? builder -> builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
-                        .endpointIdentificationAlgorithm(null)
-                : trustOf(options, credentials);
+    static Supplier<SslContext> clients(TlsOptions options, TlsCredentials credentials, SslProvider provider) {
+        TrustManagerFactory trust =
+                options.insecure() ? InsecureTrustManagerFactory.INSTANCE : trustOf(options, credentials);
         return () -> {
-            SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+            SslContextBuilder builder =
+                    SslContextBuilder.forClient().sslProvider(provider).trustManager(trust);
             TlsKeyMaterial material = options.keyMaterial();
             if (material != null) {
                 builder.keyManager(material.keys());
             } else if (!credentials.pairs().isEmpty()) {
                 builder.keyManager(new TlsKeyManager(credentials.pairs()));
             }
-            trust.accept(builder);
+            if (options.insecure()) {
+                builder.endpointIdentificationAlgorithm(null);
+            }
             return build(builder, options);
         };
     }
 
     /** An application's trust manager that is not extended stays as it is, because only then the JDK checks host names for it. */
-    private static Consumer<SslContextBuilder> trustOf(TlsOptions options, TlsCredentials credentials) {
+    private static TrustManagerFactory trustOf(TlsOptions options, TlsCredentials credentials) {
         TlsKeyMaterial material = options.keyMaterial();
         TrustManagerFactory factory = material != null && material.trust() != null
                 ? material.trust()
@@ -110,8 +143,8 @@ final class TlsContexts {
                         : NamelessCertificates.trust(credentials.authorities());
         TrustManager[] managers = factory.getTrustManagers();
         return managers.length == 1 && managers[0] instanceof X509ExtendedTrustManager extended
-                ? builder -> builder.trustManager(new ExplainingTrustManager(extended))
-                : builder -> builder.trustManager(factory);
+                ? new TrustManagerFactoryWrapper(new ExplainingTrustManager(extended))
+                : factory;
     }
 
     /** Saves a server that verifies nobody from parsing the system's CA certificates. */
@@ -133,8 +166,12 @@ final class TlsContexts {
                     .ciphers(CipherSuites.of(options))
                     .build();
         } catch (SSLException e) {
-            throw new TlsSetupException("TLS cannot be used with these options: " + e.getMessage(), e);
+            throw unusable(e);
         }
+    }
+
+    private static TlsSetupException unusable(Exception cause) {
+        return new TlsSetupException("TLS cannot be used with these options: " + cause.getMessage(), cause);
     }
 
     private static List<String> protocols(TlsVersion minimum) {

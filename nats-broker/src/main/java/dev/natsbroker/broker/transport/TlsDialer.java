@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.Future;
 import java.net.http.HttpClient;
 import java.security.cert.X509Certificate;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /** The TLS of this server's outbound connections. Immutable. */
 public final class TlsDialer {
@@ -26,6 +28,7 @@ public final class TlsDialer {
     private final SslContext context;
     private final TlsOptions options;
     private final PeerCheck check;
+    private final @Nullable NativePeerTls nativePeers;
 
     /**
      * Loads the configured certificates and keys; a client certificate is presented if there is one.
@@ -33,9 +36,14 @@ public final class TlsDialer {
      * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public TlsDialer(TlsOptions options, BrokerClock clock) {
+        this(options, clock, null);
+    }
+
+    TlsDialer(TlsOptions options, BrokerClock clock, @Nullable NativePeerTls nativePeers) {
+        this.nativePeers = nativePeers;
         this.options = options;
         this.check = new PeerCheck(options, clock);
-        this.contexts = TlsContexts.clients(options, TlsCredentials.loadOptional(options));
+        this.contexts = TlsContexts.clients(options, TlsCredentials.loadOptional(options), SslProvider.JDK);
         this.context = contexts.get(); // so that invalid options fail now
     }
 
@@ -47,7 +55,7 @@ public final class TlsDialer {
      */
     public void connect(Channel channel, String host, int port, boolean isFirst, TlsCandidate peer) {
         SocketListener.keepReadBuffers(channel);
-        SslHandler handler = new SslHandler(contexts.get().newEngine(channel.alloc(), host, port));
+        SslHandler handler = newHandler(channel.alloc(), host, port);
         handler.setHandshakeTimeoutMillis(options.timeout().toMillis());
         channel.pipeline().addFirst("tls-input", new TlsInput()).addFirst("tls", handler);
         handler.handshakeFuture().addListener((Future<Channel> handshake) -> {
@@ -58,6 +66,11 @@ public final class TlsDialer {
                 peer.tlsFailed(TlsGate.text(failure), false);
             }
         });
+    }
+
+    private SslHandler newHandler(ByteBufAllocator allocator, String host, int port) {
+        SslHandler handler = nativePeers == null ? null : nativePeers.connecting(allocator, host, port);
+        return handler != null ? handler : new SslHandler(contexts.get().newEngine(allocator, host, port));
     }
 
     /** An HTTP client with the same certificates, versions and cipher suites. */

@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -295,7 +296,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
     }
 
     /** A client that objects to the server sends an alert; a probe only goes away. */
-    private static boolean isDisconnect(Throwable failure) {
+    static boolean isDisconnect(Throwable failure) {
         Throwable cause = failure instanceof SSLException ? failure.getCause() : failure;
         return cause instanceof IOException && !(cause instanceof SSLException);
     }
@@ -305,7 +306,11 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         while (cause instanceof DecoderException && cause.getCause() instanceof IOException inner) {
             cause = inner;
         }
-        String message = cause.getMessage();
+        // BoringSSL has only a general text for a certificate that the trust manager has rejected.
+        String message = cause.getCause() instanceof CertificateException rejection
+                        && String.valueOf(cause.getMessage()).startsWith("General OpenSslEngine problem")
+                ? rejection.getMessage()
+                : cause.getMessage();
         return message == null ? cause.toString() : message;
     }
 

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import io.netty.handler.ssl.OpenSsl;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,21 @@ record TlsProvider(@Nullable String obstacle) {
 
     /** @throws TlsSetupException if the system property or the cipher suites are invalid */
     static TlsProvider of(TlsOptions options, TlsCredentials credentials) {
+        // BoringSSL rejects clients with Ed25519 or P-521 keys, and Netty cannot shorten the lifetime of its TLS 1.3
+        // sessions.
+        boolean verifies = options.verify() || options.verifyAndMap();
+        return of(() -> verifies ? "client certificates are verified" : obstacle(options, credentials));
+    }
+
+    /** The same for the mutual TLS of {@link NativePeerTls}. */
+    static TlsProvider ofPeers(TlsOptions options, TlsCredentials credentials) {
+        return of(() -> obstacle(options, credentials));
+    }
+
+    private static TlsProvider of(Supplier<@Nullable String> obstacle) {
         String wanted = System.getProperty(PROPERTY, "auto");
         return switch (wanted) {
-            case "auto" -> new TlsProvider(obstacle(options, credentials));
+            case "auto" -> new TlsProvider(obstacle.get());
             case "jdk" -> new TlsProvider(PROPERTY + " is jdk");
             default ->
                 throw new TlsSetupException(
@@ -31,11 +44,7 @@ record TlsProvider(@Nullable String obstacle) {
     }
 
     private static @Nullable String obstacle(TlsOptions options, TlsCredentials credentials) {
-        if (options.verify() || options.verifyAndMap()) {
-            // BoringSSL rejects clients with Ed25519 or P-521 keys, and Netty cannot shorten the lifetime of its TLS
-            // 1.3 sessions.
-            return "client certificates are verified";
-        }
+
         if (options.keyMaterial() != null) {
             return "the application supplies the keys"; // they may change at any time, or not be exportable
         }

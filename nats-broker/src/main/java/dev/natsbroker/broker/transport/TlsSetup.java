@@ -35,6 +35,7 @@ public final class TlsSetup {
     private static final long LAST_ALERT_MILLIS = 1000;
 
     private final TlsProvider provider;
+    private final @Nullable NativePeerTls nativePeers;
     private final Supplier<SslContext> context;
     private final @Nullable KeyExchangeGroups groups;
     private final TlsOptions options;
@@ -54,6 +55,10 @@ public final class TlsSetup {
      * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public TlsSetup(TlsOptions options, boolean allowNonTls, BrokerClock clock, ServerLog log) {
+        this(options, allowNonTls, false, clock, log);
+    }
+
+    private TlsSetup(TlsOptions options, boolean allowNonTls, boolean isForPeers, BrokerClock clock, ServerLog log) {
         this.options = options;
         this.allowNonTls = allowNonTls;
         this.check = new PeerCheck(options, clock);
@@ -65,6 +70,7 @@ public final class TlsSetup {
         this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
         boolean verifies = options.verify() || options.verifyAndMap();
         this.provider = TlsProvider.of(options, credentials);
+        this.nativePeers = isForPeers ? NativePeerTls.of(options, credentials, log) : null;
         if (verifies) {
             this.context = new VerifyingContexts(TlsContexts.verifyingServers(options, credentials), staples, clock);
         } else {
@@ -101,8 +107,22 @@ public final class TlsSetup {
      * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public static TlsSetup withoutInfo(TlsOptions options, BrokerClock clock, ServerLog log) {
-        return new TlsSetup(
-                options.toBuilder().handshakeFirst(HandshakeFirst.ON).build(), false, clock, log);
+        return new TlsSetup(withHandshakeFirst(options), false, clock, log);
+    }
+
+    /** The same for the port of routes or gateways. */
+    static TlsSetup ofPeers(TlsOptions options, BrokerClock clock, ServerLog log) {
+        return new TlsSetup(withHandshakeFirst(options), false, true, clock, log);
+    }
+
+    private static TlsOptions withHandshakeFirst(TlsOptions options) {
+        return options.toBuilder().handshakeFirst(HandshakeFirst.ON).build();
+    }
+
+    /** What the outbound connections of such a port share with it. */
+    @Nullable
+    NativePeerTls nativePeers() {
+        return nativePeers;
     }
 
     /**
@@ -134,9 +154,12 @@ public final class TlsSetup {
 
     /** The server's side of TLS for one connection. Its owner enforces the handshake timeout. */
     SslHandler newHandler(ByteBufAllocator allocator) {
-        SslHandler handler = provider.isNative()
-                ? context.get().newHandler(allocator)
-                : new SslHandler(jdkEngine(allocator), handshakes);
+        SslHandler handler = nativePeers == null ? null : nativePeers.accepting(allocator);
+        if (handler == null) {
+            handler = provider.isNative()
+                    ? context.get().newHandler(allocator)
+                    : new SslHandler(jdkEngine(allocator), handshakes);
+        }
         handler.setHandshakeTimeoutMillis(0);
         handler.setCloseNotifyFlushTimeoutMillis(LAST_ALERT_MILLIS);
         return handler;
