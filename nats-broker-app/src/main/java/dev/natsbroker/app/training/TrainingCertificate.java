@@ -22,6 +22,11 @@ enum TrainingCertificate {
     private static final int BIT_STRING = 0x03;
     private static final int UTC_TIME = 0x17;
     private static final int SEQUENCE = 0x30;
+    private static final int VERSION = 0xA0;
+    private static final int EXTENSIONS = 0xA3;
+
+    /** The extension with the subject alternative name 127.0.0.1, which a route verifies. */
+    private static final String LOOPBACK_NAME_HEX = "300f0603551d110408300687047f000001";
 
     private final int keyBits;
     private final String signatureAlgorithm;
@@ -51,12 +56,14 @@ enum TrainingCertificate {
         byte[] validity = der(SEQUENCE, time("700101000000Z"), time("491231235959Z"));
         byte[] signed = der(
                 SEQUENCE,
+                der(VERSION, der(INTEGER, new byte[] {2})),
                 der(INTEGER, new byte[] {1}),
                 algorithm,
                 name,
                 validity,
                 name,
-                keys.getPublic().getEncoded());
+                keys.getPublic().getEncoded(),
+                der(EXTENSIONS, der(SEQUENCE, HexFormat.of().parseHex(LOOPBACK_NAME_HEX))));
         Signature signature = Signature.getInstance(signatureAlgorithm);
         signature.initSign(keys.getPrivate());
         signature.update(signed);

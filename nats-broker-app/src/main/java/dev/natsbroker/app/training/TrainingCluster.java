@@ -9,6 +9,7 @@ import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +26,10 @@ final class TrainingCluster implements AutoCloseable {
             server_name: %s
             listen: "127.0.0.1:-1"
             http: "127.0.0.1:-1"
-            cluster { name: training, listen: "127.0.0.1:-1", routes: [%s] }
+            cluster { name: training, listen: "127.0.0.1:-1", routes: [%s], %s }
             """;
 
+    private static final String TLS = "tls { cert_file: '%1$s', key_file: '%1$s', ca_file: '%1$s', timeout: 30 }";
     private static final List<String> PAGES = List.of("/jsz", "/routez", "/raftz");
 
     private final List<NatsBroker> servers = new ArrayList<>();
@@ -37,24 +39,35 @@ final class TrainingCluster implements AutoCloseable {
     /** Runs the training with stores in {@code folder}. */
     static void run(Path folder) throws IOException {
         try (TrainingCluster cluster = new TrainingCluster()) {
-            for (int i = 1; i <= SERVERS; i++) {
-                cluster.start("n" + i, folder);
-            }
-            cluster.awaitJoined();
+            cluster.startAll(folder, "");
             TrainingSockets.readPages(cluster.servers.get(0), PAGES);
             new TrainingLoad(cluster.address(0), cluster.address(1)).run();
             new TrainingStreams(cluster.address(0), SERVERS).run();
         }
+        // A member usually starts with a store, and its routes usually have TLS.
+        try (TrainingCluster cluster = new TrainingCluster()) {
+            cluster.startAll(folder, TLS.formatted(TrainingCertificate.EC.writeTo(folder)));
+            new TrainingStreams(cluster.address(0), SERVERS).runSteadily();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the Java runtime cannot make the certificate of the training", e);
+        }
     }
 
-    private void start(String name, Path folder) {
+    private void startAll(Path folder, String tls) throws IOException {
+        for (int i = 1; i <= SERVERS; i++) {
+            start("n" + i, folder, tls);
+        }
+        awaitJoined();
+    }
+
+    private void start(String name, Path folder, String tls) {
         String routes =
                 servers.stream().map(server -> "\"" + server.clusterUri() + '"').collect(Collectors.joining(","));
         BrokerOptions withStore = BrokerOptions.builder()
                 .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(folder.resolve(name)))
                 .build();
         servers.add(NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText(CONFIGURATION.formatted(name, routes), withStore)
+                .loadText(CONFIGURATION.formatted(name, routes, tls), withStore)
                 .options()));
     }
 

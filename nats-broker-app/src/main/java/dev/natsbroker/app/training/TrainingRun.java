@@ -119,6 +119,7 @@ public final class TrainingRun {
         } else {
             new TrainingLoad(clients, clients).run();
             new TrainingStreams(clients, 1).run();
+            new TrainingStreams(clients, 1).runSteadily();
         }
         // Most starts find an existing store.
         server.stop();

@@ -29,6 +29,7 @@ final class TrainingStreams {
     /** Enough for the quick compiler to translate the code that creates them, but too few for the optimizing one. */
     private static final int CONSUMERS = 1_024;
 
+    private static final int STEADY_BYTES = 1 << 20;
     private static final int BATCH = 200;
     private static final int ACKED_AT_ONCE = 25;
     private static final String INBOX = "train.inbox";
@@ -69,6 +70,16 @@ final class TrainingStreams {
             shareALog(client);
             client.createFiltered("FILES", CONSUMERS);
             client.publish("files", ROUNDS / 4, 128, CONSUMERS, PIPELINED / 2);
+        }
+    }
+
+    /** A stream at its limit, whose consumer keeps up: most commits have a single message. */
+    void runSteadily() throws IOException {
+        try (Client client = new Client(address)) {
+            client.create("STEADY", replicas, "\"max_bytes\":" + STEADY_BYTES);
+            client.createConsumer("STEADY");
+            client.publishAndPull("STEADY", ROUNDS / 4, BLOCK);
+            client.publishAndPull("STEADY", 4 * ROUNDS, 1);
         }
     }
 
@@ -183,12 +194,27 @@ final class TrainingStreams {
             receive(unanswered);
         }
 
-        /** Pulls {@code rounds} batches and acknowledges messages as they arrive. Each pull is sent while half of the previous batch is pending. */
-        void pull(String stream, int rounds) throws IOException {
+        void createConsumer(String stream) throws IOException {
             ask(
                     "$JS.API.CONSUMER.DURABLE.CREATE." + stream + ".train",
                     "{\"stream_name\":\"" + stream
                             + "\",\"config\":{\"durable_name\":\"train\",\"ack_policy\":\"explicit\"}}");
+        }
+
+        /** Publishes {@code count} messages at a time to a waiting pull request, and acknowledges their deliveries. */
+        void publishAndPull(String stream, int rounds, int count) throws IOException {
+            String block = request(stream.toLowerCase(Locale.ROOT) + ".0", "x".repeat(1024))
+                    .repeat(count);
+            send(request("$JS.API.CONSUMER.MSG.NEXT." + stream + ".train", "{\"batch\":" + rounds * count + '}'));
+            for (int round = 0; round < rounds; round++) {
+                send(block);
+                acknowledge(2 * count); // with the stream's acknowledgements
+            }
+        }
+
+        /** Pulls {@code rounds} batches and acknowledges messages as they arrive. Each pull is sent while half of the previous batch is pending. */
+        void pull(String stream, int rounds) throws IOException {
+            createConsumer(stream);
             String body = "{\"batch\":" + BATCH + ",\"expires\":5000000000}";
             String next = "PUB $JS.API.CONSUMER.MSG.NEXT." + stream + ".train " + INBOX + ' ' + body.length() + "\r\n"
                     + body + "\r\n";
@@ -207,7 +233,9 @@ final class TrainingStreams {
                 List<String> some = receive(Math.min(left, ACKED_AT_ONCE));
                 StringBuilder acks = new StringBuilder();
                 for (String reply : some) {
-                    acks.append("PUB ").append(reply).append(" 4\r\n+ACK\r\n");
+                    if (!reply.isEmpty()) {
+                        acks.append("PUB ").append(reply).append(" 4\r\n+ACK\r\n");
+                    }
                 }
                 send(acks.toString());
                 left -= some.size();
