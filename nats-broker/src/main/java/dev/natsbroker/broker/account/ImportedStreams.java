@@ -83,6 +83,11 @@ public final class ImportedStreams {
                 .forEach(shadow -> shadow.interest().weigh(shadow.subscription(), subscription.weight()));
     }
 
+    void withdrawn(Subscription subscription) {
+        shadows.getOrDefault(subscription, List.of())
+                .forEach(shadow -> shadow.interest().withdraw(shadow.subscription()));
+    }
+
     /** The heap that the shadows of a subscription take. */
     int heapBytesOf(Subscription subscription) {
         return shadows.getOrDefault(subscription, List.of()).stream()

@@ -82,7 +82,11 @@ public final class Interest {
             }
         }
         InterestCounts added = new InterestCounts(counted, byOrigin);
-        index.forEach(entry -> added.changed(entry.value(), entry.value().weight()));
+        index.forEach(entry -> {
+            if (!entry.value().isWithdrawn()) {
+                added.changed(entry.value(), entry.value().weight());
+            }
+        });
         feeds.add(added);
         return added;
     }
@@ -123,6 +127,9 @@ public final class Interest {
     /** Called under the lock, so that all listeners see the changes in order. */
     private void notifyFollowers(Subscription subscription, int members) {
         watches.changed(subscription.subject());
+        if (subscription.isWithdrawn()) {
+            return;
+        }
         for (InterestCounts counts : feeds) {
             counts.changed(subscription, members);
         }
@@ -178,6 +185,23 @@ public final class Interest {
         ImportedStreams streams = imported;
         if (streams != null) {
             streams.weighed(subscription);
+        }
+    }
+
+    /** Has other servers stop sending to a subscription, which still gets what they have sent, until it is removed. Idempotent. */
+    public void withdraw(Subscription subscription) {
+        lock.lock();
+        try {
+            if (subscription.indexEntry() != null) {
+                notifyFollowers(subscription, -subscription.weight());
+                subscription.markWithdrawn();
+            }
+        } finally {
+            lock.unlock();
+        }
+        ImportedStreams streams = imported;
+        if (streams != null) {
+            streams.withdrawn(subscription);
         }
     }
 

@@ -32,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final PeerDecoder decoder;
     private final DecoderState decoderState = new DecoderState();
     private final Liveness liveness;
+    private final RoundTrips roundTrips = new RoundTrips();
     private final PeerSession session;
     private final PeerCompression compression;
     private final OversizedMessages oversized;
@@ -253,13 +255,29 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Stages a PING ahead of the timer. The caller flushes. */
     public void ping() {
         liveness.countPing();
+        roundTrips.pinged();
         send(ControlLines.PING);
+    }
+
+    /** Completes when the other server has read all that was sent so far and its answers have arrived, or the connection has closed. Any thread. */
+    public CompletableFuture<Void> roundTrip() {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        loop.tryExecute(() -> {
+            if (established == null || isClosing()) {
+                answered.complete(null);
+            } else {
+                roundTrips.awaitNext(answered);
+                sendPing();
+            }
+        });
+        return answered;
     }
 
     /** Handles a PONG from the remote server. */
     public void pong() {
         liveness.pong();
         compression.measured();
+        roundTrips.ponged();
     }
 
     /** Applies the write deadline of a reload at once, and its PING interval after the next PING. */
@@ -293,6 +311,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public void sendPing() {
+        roundTrips.pinged();
         send(ControlLines.PING);
         flush();
     }
@@ -343,6 +362,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         logInfo(kind + " connection closed: " + reason.text());
         loop.timers().cancel(handshakeTimer);
         liveness.stop();
+        roundTrips.closed();
         inbound.discard();
         decoderState.clear();
         interestBudget.close();

@@ -328,6 +328,11 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         return true;
     }
 
+    /** See {@link ClientProtocol#withdrawSubscriptions}. */
+    public boolean withdrawSubscriptions() {
+        return session.withdrawSubscriptions();
+    }
+
     /** What it holds of the heap. */
     public ClientHeap heap() {
         return heap;

@@ -65,6 +65,11 @@ public interface ClientProtocol {
     /** Asks the client to reconnect to another server. */
     void announceDeparture();
 
+    /** Has other servers stop sending to the client, which is about to be closed. Returns whether messages may be on their way. */
+    default boolean withdrawSubscriptions() {
+        return false;
+    }
+
     /** Adds the messages of the current read to the connection's counters. */
     void countPublished();
 

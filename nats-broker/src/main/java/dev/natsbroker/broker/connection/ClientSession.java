@@ -479,6 +479,11 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     }
 
     @Override
+    public boolean withdrawSubscriptions() {
+        return subscriptions.withdrawAll();
+    }
+
+    @Override
     public void announceDeparture() {
         if (takesInfo() && !connection.isClosing()) {
             sendInfo(settings.info().inLameDuckMode(), null);

@@ -171,6 +171,16 @@ final class ClientSubscriptions {
         }
     }
 
+    /** See {@link ClientProtocol#withdrawSubscriptions}. It takes only one step, so as not to block the event loop. */
+    boolean withdrawAll() {
+        Map<Sid, Subscription> map = bySid;
+        if (map == null || map.isEmpty()) {
+            return false;
+        }
+        map.values().stream().limit(STEP).forEach(login.account().interest()::withdraw);
+        return true;
+    }
+
     /** Stops delivery to all subscriptions immediately. Many subscriptions are removed in steps, so as not to block the event loop. */
     void removeAll() {
         Map<Sid, Subscription> map = bySid;

@@ -32,6 +32,7 @@ public final class Subscription {
     private volatile boolean closed;
     private @Nullable Object indexEntry;
     private int heapBytes;
+    private boolean withdrawn;
 
     @SuppressWarnings("UnusedVariable") // accessed through DELIVERED
     private long delivered;
@@ -98,6 +99,16 @@ public final class Subscription {
     /** Whether it was removed; publishers that still see it in a cached match skip it. */
     public boolean isClosed() {
         return closed;
+    }
+
+    /** Whether other servers were told that it has ended, although it still receives. */
+    public boolean isWithdrawn() {
+        return withdrawn;
+    }
+
+    /** Set by the index. */
+    public void markWithdrawn() {
+        withdrawn = true;
     }
 
     /** Marks it removed. */

@@ -285,7 +285,7 @@ public final class BrokerRuntime {
                 state.markLameDuck();
                 server.log().info("Entering lame duck mode, stop accepting new clients");
                 services.enterLameDuckMode();
-                new LameDuck(state, server.log(), this::stop).start();
+                new LameDuck(state, cluster, server.log(), this::stop).start();
             }
         });
     }

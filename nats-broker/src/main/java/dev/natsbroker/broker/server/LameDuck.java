@@ -6,12 +6,14 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.cluster.ClusterService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lame duck mode: after a grace period, closes the clients one by one, evenly over the rest of the configured duration but at most a second
@@ -20,16 +22,21 @@ import java.util.concurrent.TimeUnit;
 final class LameDuck {
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    /** A route that hangs must not keep a client, which gets no new messages meanwhile, from another server. */
+    private static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final BrokerView broker;
+    private final @Nullable ClusterService cluster;
     private final Runnable stop;
     private final ServerLog log;
     private final Queue<ClientConnection> remaining = new ArrayDeque<>();
     private long stepNanos;
 
     /** @param stop stops the broker */
-    LameDuck(BrokerView broker, ServerLog log, Runnable stop) {
+    LameDuck(BrokerView broker, @Nullable ClusterService cluster, ServerLog log, Runnable stop) {
         this.stop = stop;
         this.broker = broker;
+        this.cluster = cluster;
         this.log = log;
     }
 
@@ -59,8 +66,25 @@ final class LameDuck {
             stopBroker();
             return;
         }
-        next.requestClose(CloseReason.SERVER_SHUTDOWN);
+        next.loop().run(() -> drainAndClose(next));
         after(stepNanos, this::closeNext);
+    }
+
+    /**
+     * The client still gets what is on its way from other servers: a consumer's message would come again only after its ack wait. The second round
+     * trip is for what their other threads were sending during the first. Runs on the client's event loop.
+     */
+    private void drainAndClose(ClientConnection client) {
+        Runnable close = () -> client.requestClose(CloseReason.SERVER_SHUTDOWN);
+        ClusterService others = cluster;
+        if (others != null && client.withdrawSubscriptions()) {
+            others.roundTripOnRoutes()
+                    .thenCompose(first -> others.roundTripOnRoutes())
+                    .thenRun(close);
+            client.loop().timers().after(DRAIN_NANOS_MAX, close);
+        } else {
+            close.run();
+        }
     }
 
     private void after(long nanos, Runnable task) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,12 @@ final class ClusterPeers {
 
     void closeAll(CloseReason reason) {
         routes.forEach(route -> route.connection().requestClose(reason));
+    }
+
+    /** Any thread. */
+    CompletableFuture<Void> roundTrip() {
+        return CompletableFuture.allOf(
+                routes.stream().map(route -> route.connection().roundTrip()).toArray(CompletableFuture[]::new));
     }
 
     /** Finds the route for a reply from another cluster that has overtaken the requester's interest. Any thread. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -497,6 +498,11 @@ public final class Routes implements AutoCloseable {
     /** Sends an INFO that is not about this server to all other servers. Any thread. */
     public void sendInfo(PeerHandshake news) {
         owner.run(() -> peers.broadcast(news));
+    }
+
+    /** Completes after a {@linkplain PeerConnection#roundTrip round trip} on each route. Any thread. */
+    public CompletableFuture<Void> roundTrip() {
+        return peers.roundTrip();
     }
 
     /** The distinct values of a field of the other servers' INFO. Any thread. */

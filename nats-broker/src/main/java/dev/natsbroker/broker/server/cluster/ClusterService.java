@@ -50,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -318,6 +319,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     /** See {@link Routes#servers}. */
     private Set<String> routedServers(boolean withReplicas) {
         return routes == null ? Set.of() : routes.servers(withReplicas);
+    }
+
+    /** See {@link Routes#roundTrip}. */
+    public CompletableFuture<Void> roundTripOnRoutes() {
+        return routes == null ? CompletableFuture.completedFuture(null) : routes.roundTrip();
     }
 
     /** Notifies the other servers that this one is shutting down, so that they send no clients here. */
