@@ -374,7 +374,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.stop();
         metaRescue.close();
         awaited.stopGets();
-        return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll(Departure.SHUTDOWN))
+        return CompletableFuture.allOf(groups.stopReads(), leadership.resignAtOnce())
                 .thenCompose(resigned -> CompletableFuture.allOf(handovers.close(), requests.close()))
                 .thenCompose(handedOver -> CompletableFuture.allOf(groups.close(), metaMembership.close()))
                 .whenComplete((done, failure) -> cluster.replicas().calls().close());

@@ -86,7 +86,7 @@ record HandoverCalls(ClusterContext cluster, Elections elections) {
         cluster.after(
                 FIRST_CHECK,
                 () -> cluster.attempts()
-                        .await(SLOW_TIMEOUT, () -> answer.isDone() || elections.isGone(server))
+                        .awaitEnd(SLOW_TIMEOUT, answer, () -> elections.isGone(server))
                         .thenRun(() -> answer.cancel(false)));
         return answer;
     }

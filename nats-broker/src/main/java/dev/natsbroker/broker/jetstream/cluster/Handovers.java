@@ -212,9 +212,7 @@ final class Handovers {
                 });
         // Publishes wait for the next leader, or get "no responders", only where they find no subscription.
         cluster.attempts()
-                .await(
-                        SLOW_TIMEOUT,
-                        () -> ended.isDone() || elections.isGone(successor.server()) || isDeleted(successor))
+                .awaitEnd(SLOW_TIMEOUT, ended, () -> elections.isGone(successor.server()) || isDeleted(successor))
                 .thenRun(stopped.handover::unsubscribe);
         return handedOver.thenApply(areInherited -> true);
     }

@@ -46,6 +46,9 @@ public final class LeadershipTransfer {
 
     private static final Call<StepDownDecisions.Home, Long> CHANGE_HOME =
             new Call<>("change-home", StepDownDecisions.Home.class, Long.class);
+    /** Streams that start together wait for each other. So in lame duck mode, further groups are served here until this many have moved. */
+    private static final int STREAMS_AT_ONCE = 32;
+
     private static final String REQUESTED = "a step-down was requested";
 
     /** Why a server gives up all its leaderships. */
@@ -68,6 +71,7 @@ public final class LeadershipTransfer {
     private final GroupMembership metaMembership;
     private final Runnable onChange;
     private final Consumer<StreamKey> review;
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
     /** The streams that are stepping down, with their successors. */
     private final Map<StreamKey, String> leaving = new HashMap<>();
@@ -230,18 +234,32 @@ public final class LeadershipTransfer {
     /** Transfers every leadership for which there is a successor. Never fails. */
     CompletableFuture<?> resignAll(Departure departure) {
         if (resigning.isDone()) {
-            resign(departure.reason, cluster.livePeers()::bestOf);
+            LivePeers peers = cluster.livePeers();
+            UnaryOperator<List<String>> choice = successors -> peers.warmestOf(peers.bestOf(successors));
+            resign(departure.reason, choice, departure == Departure.SHUTDOWN ? STREAMS_AT_ONCE : Integer.MAX_VALUE);
         }
         return resigning;
     }
 
+    /** The same for a server that stops now, and so has no time for one group after the other. */
+    CompletableFuture<?> resignAtOnce() {
+        stopping.complete(null);
+        return resignAll(Departure.SHUTDOWN);
+    }
+
     /** @param choice selects among the servers that can take over a group */
-    private void resign(String reason, UnaryOperator<List<String>> choice) {
+    private void resign(String reason, UnaryOperator<List<String>> choice, int streamsAtOnce) {
         List<CompletableFuture<?>> all = new ArrayList<>();
+        CompletableFuture<?> turn = CompletableFuture.completedFuture(null);
+        int streams = 0;
         for (ReplicatedStreamOwner streamOwner : List.copyOf(streamOwners.led().values())) {
-            List<String> successors = choice.apply(streamOwner.membership().successors());
-            if (!successors.isEmpty()) {
-                all.add(transferLeadership(streamOwner, successors.get(all.size() % successors.size()), reason));
+            int index = all.size();
+            CompletableFuture<Boolean> transfer = turn.thenCompose(due -> resign(streamOwner, reason, choice, index));
+            all.add(transfer);
+            streams += streamOwner.streamCount();
+            if (streams >= streamsAtOnce) {
+                streams = 0;
+                turn = turnAfter(transfer, streamOwner.membership());
             }
         }
         if (meta.isLeader()) {
@@ -252,6 +270,21 @@ public final class LeadershipTransfer {
         }
         resigning =
                 CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).exceptionally(failure -> null);
+    }
+
+    /** Completes with whether the group has gone to another server. The groups take their successors in turn, by {@code index}. */
+    private CompletableFuture<Boolean> resign(
+            ReplicatedStreamOwner streamOwner, String reason, UnaryOperator<List<String>> choice, int index) {
+        List<String> successors = choice.apply(streamOwner.membership().successors());
+        return successors.isEmpty() || !streamOwners.led().containsValue(streamOwner)
+                ? CompletableFuture.completedFuture(false)
+                : transferLeadership(streamOwner, successors.get(index % successors.size()), reason)
+                        .handle((done, failure) -> failure == null);
+    }
+
+    private CompletableFuture<?> turnAfter(CompletableFuture<Boolean> transfer, GroupMembership membership) {
+        return CompletableFuture.anyOf(
+                stopping, transfer.thenCompose(hasGone -> hasGone ? awaitSuccessor(membership) : transfer));
     }
 
     /**
@@ -299,7 +332,8 @@ public final class LeadershipTransfer {
                 own.isDiskFailing() ? "its disk fails" : "its disk is slow",
                 successors -> peers.bestOf(successors.stream()
                         .filter(server -> peers.vitalsOf(server).canRelieve(own))
-                        .toList()));
+                        .toList()),
+                Integer.MAX_VALUE);
     }
 
     private List<String> metaSuccessors() {

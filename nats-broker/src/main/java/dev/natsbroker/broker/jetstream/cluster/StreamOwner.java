@@ -53,6 +53,10 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
         unstarted.remove(key);
     }
 
+    final int streamCount() {
+        return copies.size();
+    }
+
     final List<StreamReplica> copiesOf(StreamKey key) {
         return copies.getOrDefault(key, List.of());
     }

@@ -136,7 +136,7 @@ final class Successors {
                     successor.handover.open();
                     return awaitAnswers(asked, SLOW_TIMEOUT, elections::isGone);
                 })
-                .thenCompose(over -> cluster.attempts().await(SLOW_TIMEOUT, successor.predecessors::isEmpty))
+                .thenCompose(over -> cluster.attempts().watch(SLOW_TIMEOUT, successor.predecessors::isEmpty))
                 .thenRun(() -> {
                     successors.remove(start.number());
                     boolean hasInherited = asked.values().stream()
@@ -151,14 +151,9 @@ final class Successors {
     /** Never fails. */
     private CompletableFuture<?> awaitAnswers(
             Map<String, CompletableFuture<Boolean>> asked, Duration timeout, Predicate<String> isExcused) {
-        CompletableFuture<Boolean> noneLeft = cluster.attempts()
-                .await(
-                        timeout,
-                        () -> asked.entrySet().stream()
-                                .allMatch(each -> each.getValue().isDone() || isExcused.test(each.getKey())));
-        return CompletableFuture.anyOf(
-                        CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new)), noneLeft)
-                .exceptionally(failure -> false);
+        return CompletableFuture.allOf(asked.entrySet().stream()
+                .map(each -> cluster.attempts().awaitEnd(timeout, each.getValue(), () -> isExcused.test(each.getKey())))
+                .toArray(CompletableFuture[]::new));
     }
 
     /** A silent server is waited for only if it has led the stream: it may be paused, with publishes in its sockets. */

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.lane.Lane;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,7 @@ public final class GroupLeader {
         this.term = term;
         this.fence = stores.fence();
         this.copies = new ArrayList<>(stores.copies());
+        copies.sort(Comparator.comparingLong(copy -> -copy.store().lastTimeNanos()));
     }
 
     /** The number of the term. */
@@ -45,7 +47,7 @@ public final class GroupLeader {
         return fence;
     }
 
-    /** The streams that existed at the start of the term; called once. */
+    /** The streams that existed at the start of the term, the most recently written first; called once. */
     public List<StreamReplica> takeCopies() {
         List<StreamReplica> taken = List.copyOf(copies);
         copies.clear();

@@ -114,10 +114,10 @@ record StoreFolders(FileStoreContext context, Path directory, FormerCopies forme
         definitions.forEach((number, meta) -> works.add(() -> {
             StreamDefinition definition = StreamDefinition.fromBytes(meta);
             Path folder = directory.resolve(number.toString());
-            made.add(new Opened(
-                    FileStreamStore.create(
-                            context, folder, number, definition.config().name(), meta),
-                    definition));
+            FileStreamStore store = FileStreamStore.create(
+                    context, folder, number, definition.config().name(), meta);
+            store.markAllIdsRead(); // or a follower would read the whole duplicate window when it begins to lead
+            made.add(new Opened(store, definition));
         }));
         SideBySide.run(context.background(), works);
         return List.copyOf(made);

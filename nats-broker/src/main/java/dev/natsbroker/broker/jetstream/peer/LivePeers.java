@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class LivePeers {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
+    /** For this long after a start or an absence, a server may still be applying its logs and compiling its code. */
+    private static final Duration WARM_UP = Duration.ofMinutes(1);
+
     private record Heard(Heartbeat heartbeat, List<Usage> usage, long atNanos) {}
 
     private final ClusterClock clusterClock;
     private final Map<String, Heard> servers = new ConcurrentHashMap<>();
 
     private final Map<BootstrapRecord, Long> rescuedAt = new ConcurrentHashMap<>();
+    private final Map<String, Long> cameBackAt = new ConcurrentHashMap<>();
     private volatile Set<String> wrongClocks = Set.of();
 
     private volatile DiskPace diskPace = new DiskPace(0);
@@ -36,6 +40,9 @@ public final class LivePeers {
         Heard before = servers.get(server);
         List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
         servers.put(server, new Heard(heartbeat, usage, clusterClock.nanoTime()));
+        if (before != null && !(isRecent(before) && before.heartbeat.run().equals(heartbeat.run()))) {
+            cameBackAt.put(server, clusterClock.nanoTime());
+        }
         diskPace = DiskPace.of(servers.values().stream()
                 .filter(this::isRecent)
                 .map(each -> each.heartbeat.vitals().syncMillis())
@@ -136,6 +143,19 @@ public final class LivePeers {
     public List<String> bestOf(Collection<String> names) {
         List<String> well = names.stream().filter(name -> !isImpaired(name)).toList();
         return well.isEmpty() ? List.copyOf(names) : well;
+    }
+
+    /** Those of these servers that have not come back lately; if all have, the first to have done so. */
+    public List<String> warmestOf(List<String> names) {
+        long now = clusterClock.nanoTime();
+        long longest =
+                names.stream().mapToLong(name -> warmUpNanos(name, now)).max().orElse(0);
+        return names.stream().filter(name -> warmUpNanos(name, now) == longest).toList();
+    }
+
+    private long warmUpNanos(String server, long now) {
+        Long since = cameBackAt.get(server);
+        return since == null ? WARM_UP.toNanos() : Math.min(WARM_UP.toNanos(), now - since);
     }
 
     /** The server that serves a group, or null. */

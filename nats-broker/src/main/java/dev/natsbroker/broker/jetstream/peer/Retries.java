@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 public record Retries(ClusterClock clusterClock, Executor owner) {
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long WATCH_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int PAUSE_SHARE = 8;
 
     /** The result of the first attempt that succeeds, or the last failure after the timeout. */
@@ -63,6 +64,33 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
                                 ? CompletableFuture.completedFuture(true)
                                 : Retries.<Boolean>unavailable())
                 .exceptionally(failure -> false);
+    }
+
+    /** Like {@link #await}, but it checks far less often, so that thousands of streams can wait at once. */
+    public CompletableFuture<Void> watch(Duration timeout, BooleanSupplier condition) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        long begin = clusterClock.nanoTime();
+        watch(
+                over,
+                () -> condition.getAsBoolean() || clusterClock.hasPassed(clusterClock.scaled(timeout), begin),
+                begin);
+        return over;
+    }
+
+    /** Completes as soon as {@code work} has ended, or when a {@link #watch} finds that it {@code isHopeless}. Never fails. */
+    public CompletableFuture<Void> awaitEnd(Duration timeout, CompletableFuture<?> work, BooleanSupplier isHopeless) {
+        CompletableFuture<Void> over = watch(timeout, () -> work.isDone() || isHopeless.getAsBoolean());
+        work.whenCompleteAsync((result, failure) -> over.complete(null), owner);
+        return over;
+    }
+
+    private void watch(CompletableFuture<Void> over, BooleanSupplier isOver, long begin) {
+        if (isOver.getAsBoolean()) {
+            over.complete(null);
+        } else {
+            long pause = Math.max(WATCH_NANOS_MIN, (clusterClock.nanoTime() - begin) / PAUSE_SHARE);
+            clusterClock.after(Duration.ofNanos(pause), owner, () -> watch(over, isOver, begin));
+        }
     }
 
     /** Fails with the error that asks a client to try again. */

@@ -115,7 +115,9 @@ final class StoreCheckpoint implements CheckpointWork {
 
     private void captureIndexes(long position) {
         long number = context.progress().checkpointNumber();
-        ids = metadata.extras().ids().capture(number, messages.totals().messages(), obsolete);
+        ids = metadata.extras()
+                .ids()
+                .capture(number, messages.totals().messages(), messages.totals().bytes(), obsolete);
         for (MapSnapshot index : Stream.of(messages.subjects().snapshot(messages.capture()::summaries), ids.index())
                 .filter(Objects::nonNull)
                 .toList()) {

@@ -117,10 +117,13 @@ public final class StoreExport {
 
     private List<String> captureIds(long asset, long number) {
         List<String> names = new ArrayList<>();
-        metadata.extras().ids().export(asset, messages.totals().messages()).forEach((part, content) -> {
-            smallFiles.add(new SmallFile(files -> files.ids(part, number), content));
-            names.add(String.valueOf(context.files().ids(part, number).getFileName()));
-        });
+        metadata.extras()
+                .ids()
+                .export(asset, messages.totals().messages(), messages.totals().bytes())
+                .forEach((part, content) -> {
+                    smallFiles.add(new SmallFile(files -> files.ids(part, number), content));
+                    names.add(String.valueOf(context.files().ids(part, number).getFileName()));
+                });
         return names;
     }
 

@@ -81,6 +81,21 @@ class MessageIdsTest {
     }
 
     @Test
+    void shouldKnowThatAFewLargeMessagesHaveNoIds() {
+        store.markAllIdsRead();
+        NewMessage message = new NewMessage();
+        message.subject("s".getBytes(UTF_8), 0, 1);
+        message.payload(new byte[1 << 20], 0, 1 << 20);
+        for (message.sequence = 1; message.sequence <= 16; message.sequence++) {
+            store.append(message);
+        }
+
+        rig.checkpoint(store);
+
+        assertThat(rig.crashAndOpen().hasAllIds()).isTrue();
+    }
+
+    @Test
     void shouldRememberIdsOfMessagesThatNobodyWanted() {
         append("a");
         store.skipTo(2, 20);

@@ -45,6 +45,9 @@ public final class StoredIds implements MessageIdTable {
     /** A stream with this many messages and no ids keeps an empty file, so that its start need not search the messages for ids. */
     private static final int MARKED_MESSAGES = 1 << 16;
 
+    /** The same for large messages. */
+    private static final int MARKED_BYTES = 16 << 20;
+
     /** Fewer expired ids are not worth a checkpoint. */
     private static final int EXPIRED_MIN = 256;
 
@@ -313,11 +316,12 @@ public final class StoredIds implements MessageIdTable {
      * Collects what checkpoint {@code number} has to write, and adds the files that it supersedes to {@code obsolete}.
      *
      * @param messages the number of messages in the stream
+     * @param bytes their size
      */
-    public IdCheckpoint capture(long number, long messages, List<Path> obsolete) {
+    public IdCheckpoint capture(long number, long messages, long bytes, List<Path> obsolete) {
         IdCheckpoint work = new IdCheckpoint();
         long next = recent.nextNumber();
-        if (isMarked(messages) ? markedAt != next : recent.size() > 0 && written < next) {
+        if (isMarked(messages, bytes) ? markedAt != next : recent.size() > 0 && written < next) {
             recentParts(written).forEach((part, entries) -> work.grown.put(files.assign(part, number), entries));
         }
         for (long part : erasedParts) {
@@ -329,7 +333,7 @@ public final class StoredIds implements MessageIdTable {
         erasedParts.clear();
         written = next;
         emptyAt = isEmpty() ? next : emptyAt;
-        markedAt = isMarked(messages) ? next : -1;
+        markedAt = isMarked(messages, bytes) ? next : -1;
         long first = spilled.isEmpty() ? recent.firstNumber() / idsPerPart : spilled.firstPart();
         files.retain(first, markedAt >= 0 ? first : isEmpty() ? -1 : (next - 1) / idsPerPart, obsolete);
         work.unsynced.addAll(files.takeUnsynced());
@@ -350,8 +354,8 @@ public final class StoredIds implements MessageIdTable {
         return recent.size() == 0 && spilled.isEmpty();
     }
 
-    private boolean isMarked(long messages) {
-        return isEmpty() && isComplete() && messages >= MARKED_MESSAGES;
+    private boolean isMarked(long messages, long bytes) {
+        return isEmpty() && isComplete() && (messages >= MARKED_MESSAGES || bytes >= MARKED_BYTES);
     }
 
     /** The parts in memory that have entries from a number on; an empty one if there are none at all. */
@@ -372,10 +376,10 @@ public final class StoredIds implements MessageIdTable {
     }
 
     /** The content of each part for another store. */
-    public Map<Long, IdPart.Source> export(long asset, long messages) {
+    public Map<Long, IdPart.Source> export(long asset, long messages, long bytes) {
         Map<Long, IdPart.Source> parts = new TreeMap<>();
         spilled.export(asset, parts);
-        if (recent.size() > 0 || isMarked(messages)) {
+        if (recent.size() > 0 || isMarked(messages, bytes)) {
             recentParts(0).forEach((part, entries) -> parts.put(part, () -> IdPart.encode(asset, entries)));
         }
         return parts;
