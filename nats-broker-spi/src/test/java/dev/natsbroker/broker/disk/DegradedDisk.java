@@ -14,6 +14,7 @@ public final class DegradedDisk implements Disk {
     public static final class Faults {
         public volatile Duration syncTime = Duration.ZERO;
         public volatile boolean isReadOnly;
+        public volatile Runnable beforeRead = () -> {};
     }
 
     private final Disk disk;
@@ -129,6 +130,7 @@ public final class DegradedDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
+            faults.beforeRead.run();
             return file.read(target, position);
         }
 

@@ -18,6 +18,7 @@ final class HostedLane extends Lane {
 
     private final LaneHost host;
     private final BrokerClock clock;
+    private final Relocation relocation;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Runnable batch = this::runBatch;
     /** Whether the host's thread is in a task of this lane; accessed by that thread only. */
@@ -32,6 +33,7 @@ final class HostedLane extends Lane {
         super(name, clock, onFailure);
         this.host = host;
         this.clock = clock;
+        this.relocation = new Relocation(host, timers());
     }
 
     @Override
@@ -117,7 +119,18 @@ final class HostedLane extends Lane {
 
     @Override
     public void leaveEventLoop() {
-        host.relocate();
+        relocation.leaveForGood();
+    }
+
+    @Override
+    public boolean prepareToBlock() {
+        relocation.leaveForAWhile();
+        return !host.canRelocate();
+    }
+
+    @Override
+    public void waitedForDisk(long nanos) {
+        relocation.waited(nanos);
     }
 
     @Override

@@ -114,6 +114,17 @@ public abstract class Lane implements Executor, AutoCloseable {
     /** Moves a lane that shares an event loop to a thread of its own, because its tasks may block from now on. Any thread may call it. */
     public void leaveEventLoop() {}
 
+    /**
+     * Whether the present task may wait for the disk. If not, the lane leaves its event loop for a while, and the caller asks again from
+     * {@link #executeNext}. Called on the lane.
+     */
+    public boolean prepareToBlock() {
+        return true;
+    }
+
+    /** Notes that a task has waited for the disk: a lane that does so often leaves its event loop for a while. Called on the lane. */
+    public void waitedForDisk(long nanos) {}
+
     /** Whether {@link #close} was called. */
     abstract boolean isClosed();
 

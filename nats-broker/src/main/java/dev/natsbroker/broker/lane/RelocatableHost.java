@@ -7,17 +7,23 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts a lane on an event loop until it is moved to a thread of its own. Thread-safe. The move happens between two tasks of the loop, and tasks that
- * the loop has queued follow it, so the lane never runs on both threads.
+ * Hosts a lane on an event loop or on a thread of its own. Thread-safe. Only the thread that has the lane passes it on, between two tasks, and the
+ * tasks that it has queued follow. So the lane never runs on both threads.
  */
 public final class RelocatableHost implements LaneHost {
-
     private final LaneHost loop;
     private final String name;
-    private volatile @Nullable ScheduledThreadPoolExecutor own;
+
+    /** Made by the first move. */
+    private volatile @Nullable ScheduledExecutorService own;
+
+    /** The same while it has the lane; null while the loop has. */
+    private volatile @Nullable ScheduledExecutorService current;
+
     private volatile @Nullable Thread thread;
     private volatile boolean isClosed;
 
@@ -28,16 +34,29 @@ public final class RelocatableHost implements LaneHost {
     }
 
     @Override
+    public boolean canRelocate() {
+        return current == null && !isClosed;
+    }
+
+    @Override
     public void relocate() {
-        try {
-            loop.execute(() -> {
-                if (own == null && !isClosed) {
+        executeUnlessStopped(() -> {
+            if (canRelocate()) {
+                if (own == null) {
                     own = newExecutor();
                 }
-            });
-        } catch (RejectedExecutionException e) {
-            // the server is stopping
-        }
+                current = own;
+            }
+        });
+    }
+
+    @Override
+    public void returnIf(BooleanSupplier isWanted) {
+        executeUnlessStopped(() -> {
+            if (!isClosed && isWanted.getAsBoolean()) {
+                current = null;
+            }
+        });
     }
 
     private ScheduledThreadPoolExecutor newExecutor() {
@@ -54,33 +73,35 @@ public final class RelocatableHost implements LaneHost {
 
     @Override
     public boolean isCurrent() {
-        return own == null ? loop.isCurrent() : Thread.currentThread() == thread;
+        return current == null ? loop.isCurrent() : Thread.currentThread() == thread;
     }
 
     @Override
     public void execute(Runnable task) {
-        Executor executor = own;
-        if (executor == null) {
-            loop.execute(() -> runOrForward(task));
-        } else {
-            executor.execute(task);
-        }
+        Executor executor = current;
+        (executor == null ? loop : executor).execute(() -> runOrForward(task));
     }
 
     @Override
     public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        ScheduledExecutorService executor = own;
-        return executor == null
-                ? loop.schedule(() -> runOrForward(task), delay, unit)
-                : executor.schedule(task, delay, unit);
+        ScheduledExecutorService executor = current;
+        Runnable following = () -> runOrForward(task);
+        return executor == null ? loop.schedule(following, delay, unit) : executor.schedule(following, delay, unit);
     }
 
     private void runOrForward(Runnable task) {
-        ExecutorService executor = own;
-        if (executor == null) {
+        if (isCurrent()) {
             task.run();
-        } else if (!executor.isShutdown()) {
-            executor.execute(task);
+        } else {
+            executeUnlessStopped(task);
+        }
+    }
+
+    private void executeUnlessStopped(Runnable task) {
+        try {
+            execute(task);
+        } catch (RejectedExecutionException e) {
+            // the server is stopping
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskVitals {
     private final LongSupplier nanoTime;
     private final SyncTimes syncs;
+    private final DiskWaits waits;
     private final RecentDurations commits = new RecentDurations();
     private final UndeletedFiles undeleted = new UndeletedFiles();
     private final AtomicLong failures = new AtomicLong();
@@ -18,15 +19,20 @@ public final class DiskVitals {
     public DiskVitals(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.syncs = new SyncTimes(nanoTime);
+        this.waits = new DiskWaits(nanoTime);
     }
 
     /** A disk that does the same, and is measured. */
     public Disk watch(Disk disk) {
-        return new TimedDisk(disk, syncs, failures::incrementAndGet);
+        return new TimedDisk(disk, syncs, waits, failures::incrementAndGet);
     }
 
     public UndeletedFiles undeleted() {
         return undeleted;
+    }
+
+    public DiskWaits waits() {
+        return waits;
     }
 
     public SyncTimes syncs() {

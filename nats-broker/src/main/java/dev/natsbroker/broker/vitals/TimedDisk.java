@@ -8,15 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the syncs and the failed writes of all files to {@link DiskVitals}: those of journals, Raft logs and checkpoints alike. Thread-safe. */
+/** Reports the syncs, the waits and the failed writes of all files to {@link DiskVitals}: those of journals, Raft logs and checkpoints alike. Thread-safe. */
 final class TimedDisk implements Disk {
     private final Disk disk;
     private final SyncTimes syncs;
+    private final DiskWaits waits;
     private final Runnable onFailure;
 
-    TimedDisk(Disk disk, SyncTimes syncs, Runnable onFailure) {
+    TimedDisk(Disk disk, SyncTimes syncs, DiskWaits waits, Runnable onFailure) {
         this.disk = disk;
         this.syncs = syncs;
+        this.waits = waits;
         this.onFailure = onFailure;
     }
 
@@ -53,12 +55,17 @@ final class TimedDisk implements Disk {
 
     @Override
     public DiskFile openExisting(Path path) throws IOException {
-        return disk.openExisting(path);
+        return new TimedFile(disk.openExisting(path), false);
     }
 
     @Override
     public byte[] read(Path path) throws IOException {
-        return disk.read(path);
+        long began = waits.begin();
+        try {
+            return disk.read(path);
+        } finally {
+            waits.end(began);
+        }
     }
 
     @Override
@@ -129,7 +136,7 @@ final class TimedDisk implements Disk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            long began = isDirect ? syncs.begin() : 0;
+            long began = isDirect ? syncs.begin() : waits.begin();
             try {
                 file.write(source, position);
             } catch (IOException e) {
@@ -138,6 +145,8 @@ final class TimedDisk implements Disk {
             } finally {
                 if (isDirect) {
                     syncs.end(began, false);
+                } else {
+                    waits.end(began);
                 }
             }
         }
@@ -159,7 +168,12 @@ final class TimedDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
+            long began = waits.begin();
+            try {
+                return file.read(target, position);
+            } finally {
+                waits.end(began);
+            }
         }
 
         @Override

@@ -228,6 +228,21 @@ class HostedLaneTest {
     }
 
     @Test
+    void shouldStayOnItsEventLoopDespiteOccasionalWaits() {
+        RelocatableHost host = new RelocatableHost(loop, "own");
+        Lane movable = Lane.on(host, "hosted", clock, failures::add);
+
+        for (int i = 0; i < 10; i++) {
+            movable.execute(() -> movable.waitedForDisk(Duration.ofMillis(50).toNanos()));
+            loop.run();
+            clock.advance(Duration.ofSeconds(1));
+            loop.run();
+        }
+
+        assertThat(host.canRelocate()).isTrue();
+    }
+
+    @Test
     void shouldEndWithItsHost() {
         // given
         loop.ended = true;

@@ -31,6 +31,11 @@ final class Cursor {
         return position;
     }
 
+    /** Whether the next messages may have to come from the disk. */
+    boolean isCold() {
+        return !isDrained && store.isColdFrom(position);
+    }
+
     /** Continues at {@code sequence}, discarding any list. */
     void moveTo(long sequence) {
         isDrained = false;

@@ -122,6 +122,9 @@ final class Delivery {
         if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
             return End.PACED;
         }
+        if (context.cursor.isCold() && !context.stream.services().lane().prepareToBlock()) {
+            return End.YIELDED;
+        }
         End end = run(isPush);
         long stall = context.host.publisher().takeStallNanos();
         if (stall > 0) {

@@ -183,12 +183,21 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
             lane.lane().execute(() -> local.opened(opened, new UnwrittenTails(unwrittenMax, local::isAwaited)));
         }
+        diskVitals.waits().reportTo(this::waitedForDisk);
         reserve.restore(); // before a lane opens it
         lanes.forEach(maintenance::start); // which would take the missing reserve for a full disk
         setup.control()
                 .execute(() -> diskVitals
                         .undeleted()
                         .watch(setup.control().timers(), setup.storage().background(), setup.log()));
+    }
+
+    private void waitedForDisk(long nanos) {
+        for (LaneResources each : lanes) {
+            if (each.lane().isCurrent()) {
+                each.lane().waitedForDisk(nanos);
+            }
+        }
     }
 
     /** A recovery may need the space. If it does, it fails by itself. */

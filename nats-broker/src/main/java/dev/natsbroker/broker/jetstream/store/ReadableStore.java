@@ -81,6 +81,11 @@ public interface ReadableStore {
     /** Whether a message exists, as far as is known without reading it. */
     boolean has(long sequence);
 
+    /** Whether reading on from {@code sequence} takes many reads that the page cache may not serve. */
+    default boolean isColdFrom(long sequence) {
+        return false;
+    }
+
     /** Reads a message; returns whether it exists. */
     boolean read(long sequence, StoredMessage into);
 

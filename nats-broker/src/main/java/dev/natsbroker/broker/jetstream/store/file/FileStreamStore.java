@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * reported by {@link #damage}. The format is in docs/store-format.md.
  */
 public final class FileStreamStore implements StreamStore {
+    /** Less takes only a few reads. */
+    private static final int COLD_BYTES_MIN = 1 << 20;
+
     /** Completes when an index of the store moves to disk. */
     private final CompletableFuture<Void> large = new CompletableFuture<>();
 
@@ -68,6 +71,9 @@ public final class FileStreamStore implements StreamStore {
 
     /** Shows that a follower is busy, whose messages come by replay. */
     private long sequenceAtTick;
+
+    /** The later messages were written since the last tick but one, so the page cache has them. */
+    private long lastCold;
 
     private FileStreamStore(
             FileStoreContext shared,
@@ -416,6 +422,13 @@ public final class FileStreamStore implements StreamStore {
     /** Shares {@code cache} with the other streams of the lane, on which this is called. */
     public void cache(ReadCache cache) {
         messages.reader().cache(cache);
+        lastCold = lastSequence();
+    }
+
+    @Override
+    public boolean isColdFrom(long sequence) {
+        long cold = Math.min(messages(), lastCold - Math.max(sequence, firstSequence()) + 1);
+        return cold > 0 && cold * (bytes() / messages()) >= COLD_BYTES_MIN;
     }
 
     /** Counts the unwritten bytes toward the limit of the lane, on which this is called. */
@@ -441,6 +454,7 @@ public final class FileStreamStore implements StreamStore {
         }
         boolean isIdle = !used && lastSequence() == sequenceAtTick;
         used = false;
+        lastCold = Math.max(lastCold, sequenceAtTick);
         sequenceAtTick = lastSequence();
         if (isIdle) {
             messages.release();
