@@ -156,9 +156,7 @@ public final class StreamHosting {
             this.shares = shares;
             log.divide(shares);
             // A commit takes long enough for the leader to write its streams' files meanwhile.
-            log.opened(
-                    opened,
-                    new UnwrittenTails(UNWRITTEN_BYTES_MAX, () -> !log.commits().isEmpty()));
+            log.opened(opened, new UnwrittenTails(UNWRITTEN_BYTES_MAX, log::isAwaited));
             lane.add(log);
         }
 

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import dev.natsbroker.broker.jetstream.engine.log.LogWindow;
-import dev.natsbroker.broker.jetstream.journal.CommitSize;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
@@ -68,7 +67,7 @@ final class BlockLog implements SharedLog, LogWindow {
     private final BlobFiles blobs;
     private final RecentDurations times;
     private final CommitDelay delay;
-    private final CommitSize commitSize = new CommitSize();
+
     private ByteBuffer gathered = emptyBlock(BUFFER_BYTES);
     private int gatheredEntries;
     private @Nullable LeaderTerm term;
@@ -269,7 +268,7 @@ final class BlockLog implements SharedLog, LogWindow {
     }
 
     private void confirmed(long to) {
-        commitSize.committed(to - durable);
+
         durable = to;
         listener.durable(to);
     }
@@ -282,11 +281,6 @@ final class BlockLog implements SharedLog, LogWindow {
     @Override
     public BlobFiles blobs() {
         return blobs;
-    }
-
-    @Override
-    public boolean hasSmallCommits() {
-        return commitSize.isSmall();
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.vitals.RecentDurations;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -392,11 +393,7 @@ final class GroupStores implements BlockLog.Listener {
                 members.keySet().stream().map(String::valueOf).toList(),
                 () -> Codec.encode(note),
                 () -> {
-                    SideBySide.run(
-                            context.background(),
-                            works.stream()
-                                    .<SideBySide.Work>map(work -> work::write)
-                                    .toList());
+                    write(works);
                     host.formerCopies().preserve(folders.directory(), former);
                 },
                 () -> {
@@ -408,6 +405,23 @@ final class GroupStores implements BlockLog.Listener {
                     leftOut.forEach(each -> each.store.delete());
                     dropped.subList(0, leftOut.size()).clear();
                 });
+    }
+
+    /** One store at a time unless it is urgent: the log's syncs wait behind those of the stores. Called in the background. */
+    private void write(List<JournaledAsset.CheckpointWork> works) throws IOException {
+        int next = 0;
+        try {
+            while (next < works.size() && !replica.isCheckpointUrgent()) {
+                works.get(next++).write();
+            }
+        } finally { // the others may free the space that one has lacked
+            SideBySide.run(
+                    context.background(),
+                    works.stream()
+                            .skip(next)
+                            .<SideBySide.Work>map(work -> work::write)
+                            .toList());
+        }
     }
 
     /** Maintains the stores of streams that do not run here: releases memory and evicts old message ids. */

@@ -58,6 +58,9 @@ final class Checkpointer {
     /** Set by the lane when the journal closes, read by the sync thread. */
     private volatile boolean stopped;
 
+    /** Whether something waits for the running or the next checkpoint. Set by the lane, read by the sync thread. */
+    private volatile boolean isUrgent;
+
     Checkpointer(
             JournalSetup setup,
             JournalStatus status,
@@ -111,6 +114,11 @@ final class Checkpointer {
         return again && !running;
     }
 
+    /** Has the running checkpoint, or else the next, write its assets in parallel. The journal's syncs then wait behind theirs. */
+    void hurry() {
+        isUrgent = true;
+    }
+
     /** Has all assets log their pending changes. */
     void logAll() {
         assets.forEach(JournaledAsset::logAll);
@@ -124,6 +132,7 @@ final class Checkpointer {
      */
     boolean begin() {
         if (running) {
+            hurry();
             again = true;
             return false;
         }
@@ -147,6 +156,7 @@ final class Checkpointer {
      * each asset is consistent by itself. Everything that was appended must have been applied.
      */
     void replaceJournal() {
+        hurry();
         if (running && !awaitsForce) {
             again = true;
             return;
@@ -255,14 +265,14 @@ final class Checkpointer {
         }
     }
 
-    /** Writes several assets in parallel. On a full disk it writes them one by one, so that the first free space for the others. */
+    /** Writes several assets in parallel if it is urgent. On a full disk it writes them one by one, so that the first free space for the others. */
     private void writeNext() throws IOException {
         Executor helpers = oneByOne ? null : setup.sync().helpers();
         if (helpers == null) {
             setup.reserve().useInTurn(() -> write(works.get(nextWork++)));
             return;
         }
-        int end = Math.min(works.size(), nextWork + AT_THE_SAME_TIME);
+        int end = Math.min(works.size(), nextWork + (isUrgent ? AT_THE_SAME_TIME : 1));
         List<SideBySide.Work> next = new ArrayList<>();
         for (Work work : works.subList(nextWork, end)) {
             next.add(() -> write(work));
@@ -291,6 +301,7 @@ final class Checkpointer {
         Result result = new Result(success, replacesJournal, works);
         works = new ArrayList<>();
         running = false;
+        isUrgent = false;
         replacesJournal = false;
         onEnded.accept(result);
     }

@@ -35,11 +35,6 @@ public interface CommandLog {
         return null;
     }
 
-    /** Whether its recent commits were small, as those of publishers that wait for each acknowledgement are. */
-    default boolean hasSmallCommits() {
-        return false;
-    }
-
     /** Whether the disk is currently full, so that callers should reject what they can. */
     default boolean isFull() {
         return false;

@@ -7,8 +7,8 @@ import java.time.Duration;
 /**
  * Decides when the pending entries are written and synced, and when a checkpoint begins, and reports what is durable. Owned by the lane.
  *
- * <p>Entries that a client waits for are written with direct I/O by the next sync. Other entries, and all entries if there is a sync interval,
- * are written into the page cache by the lane and synced later.
+ * <p>Entries that a client waits for are written with direct I/O by the next sync. While those keep coming, the others go with them
+ * ({@link WriteDelay}). Otherwise, and always with a sync interval, the lane writes entries into the page cache, and they are synced later.
  */
 final class Committer {
     /** How long entries that no client waits for stay unsynced. */
@@ -25,11 +25,12 @@ final class Committer {
     private final FullDisk fullDisk;
     private final DelayedTask delayedForce;
     private final DelayedTask checkpointRetry;
-    private final CommitSize size = new CommitSize();
+    private final WriteDelay writeDelay;
     private long durable;
 
     /** The highest position for whose sync a client waits. */
     private long awaitedPosition;
+
     /** With a sync interval: nothing more becomes durable before this position is synced. */
     private long positionToSync;
 
@@ -54,17 +55,14 @@ final class Committer {
         this.recycler = recycler;
         this.checkpointer = checkpointer;
         this.fullDisk = fullDisk;
-        this.delayedForce = new DelayedTask(setup.lane(), this::requestForce);
+        this.delayedForce = new DelayedTask(setup.lane(), this::forceUnlessHeld);
+        this.writeDelay = new WriteDelay(setup.lane());
         this.checkpointRetry = new DelayedTask(setup.lane(), this::checkpointIfActive);
         this.durable = pendingBlock.position();
     }
 
     long durable() {
         return durable;
-    }
-
-    boolean hasSmallCommits() {
-        return size.isSmall();
     }
 
     /** With a sync interval, entries count as durable when they are written. */
@@ -120,9 +118,7 @@ final class Committer {
             }
         } else {
             if (awaitedPosition <= group.placed()) {
-                if (!group.hasUnwritten() && !files.areWrittenPastCache(group.isRunning())) {
-                    tryToPlace(true); // otherwise when that write has ended
-                }
+                writeUnawaited();
             } else if (checkpointDue) {
                 tryToPlace(false);
             }
@@ -130,6 +126,15 @@ final class Committer {
         }
         if (checkpointDue && pendingBlock.isEmpty() && !status.hasFailed()) {
             beginCheckpoint();
+        }
+    }
+
+    private void writeUnawaited() {
+        if (pendingBlock.isEmpty() || (!checkpointDue && writeDelay.holds(awaitedPosition))) {
+            return;
+        }
+        if (!group.hasUnwritten() && !files.areWrittenPastCache(group.isRunning())) {
+            tryToPlace(true); // otherwise when that write has ended
         }
     }
 
@@ -141,6 +146,7 @@ final class Committer {
 
     /** Commits, and begins a checkpoint as soon as nothing is pending. */
     void checkpoint() {
+        checkpointer.hurry();
         checkpointDue = true;
         commit(true);
     }
@@ -218,6 +224,12 @@ final class Committer {
         }
     }
 
+    private void forceUnlessHeld() {
+        if (!writeDelay.isHolding()) { // otherwise the next commit schedules it again
+            requestForce();
+        }
+    }
+
     private void requestForce() {
         if (!group.isRunning() && !status.hasFailed() && !status.isClosed() && !isBlocked()) {
             forceNow();
@@ -272,7 +284,7 @@ final class Committer {
 
     private void becomeDurable(long position) {
         if (position > durable) {
-            size.committed(position - durable);
+
             durable = position;
             setup.listener().durable(position);
         }

@@ -116,11 +116,6 @@ public final class Journal implements SharedLog {
     }
 
     @Override
-    public boolean hasSmallCommits() {
-        return committer.hasSmallCommits();
-    }
-
-    @Override
     public long durablePosition() {
         return committer.durable();
     }
@@ -137,7 +132,7 @@ public final class Journal implements SharedLog {
 
     /**
      * {@inheritDoc} The listener is notified of a failure. Entries that no client waits for are written into the page cache and synced a little
-     * later. Until then a power loss can undo them; a killed process loses only those that follow an awaited entry.
+     * later. Until then a power loss can undo them; a killed process loses only those that closely follow an awaited entry.
      */
     @Override
     public void commit(boolean awaited) {

@@ -32,6 +32,7 @@ final class Checkpoints {
     private volatile Manifest last = Manifest.EMPTY;
     private volatile @Nullable Instant writtenAt;
     private volatile long writeNanos;
+    private volatile boolean isAwaited;
     /** The checkpoints not yet released to the log for compaction. */
     private final Deque<Manifest> unreleased = new ArrayDeque<>();
     /** The latest checkpoint released in this run. */
@@ -97,6 +98,17 @@ final class Checkpoints {
 
     void request() {
         isRequested = true;
+        hurry();
+    }
+
+    /** Notes that something waits for the running checkpoint. */
+    void hurry() {
+        isAwaited = true;
+    }
+
+    /** Whether the running checkpoint is waited for, if only by the next one. Thread-safe. */
+    boolean isUrgent() {
+        return isAwaited || hasErased.get() || bytesSince.get() >= context.checkpointBytes();
     }
 
     void requestLater() {
@@ -124,6 +136,7 @@ final class Checkpoints {
     /** @param committed completes when all that was captured is committed */
     CompletableFuture<Void> write(ReplicaState.Capture capture, CompletableFuture<LogPosition> committed) {
         isRunning = true;
+        isAwaited = isRequested || hasErased.get();
         isRequested = false;
         isRequestedLater = false;
         startAt(last);

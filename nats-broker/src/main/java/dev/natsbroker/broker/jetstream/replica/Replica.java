@@ -197,7 +197,13 @@ public final class Replica {
     /** Starts a checkpoint if one is due; returns whether one runs. */
     public boolean checkpointIfDue() {
         step();
+        checkpoints.hurry();
         return checkpoints.isRunning();
+    }
+
+    /** Whether something waits for the running checkpoint. Thread-safe. */
+    public boolean isCheckpointUrgent() {
+        return !isSound() || checkpoints.isUrgent();
     }
 
     private void tick() {

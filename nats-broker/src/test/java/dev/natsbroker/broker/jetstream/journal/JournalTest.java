@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,24 @@ class JournalTest {
 
         assertThat(rig.lane.durables).containsExactly(end);
         assertThat(rig.journal.durablePosition()).isEqualTo(end);
+    }
+
+    @Test
+    void shouldWriteAssetsInParallelOnlyForACheckpointThatIsAskedFor() throws IOException {
+        JournalRig rig = new JournalRig(1);
+        List<Runnable> parallel = new ArrayList<>();
+        rig.sync.helpers = parallel::add;
+
+        while (!rig.disk.exists(JournalRig.STORE.resolve("asset-3"))) {
+            rig.assets.keySet().forEach(asset -> rig.append(asset, 100));
+            commitAndSettle(rig);
+        }
+        assertThat(parallel).isEmpty();
+
+        rig.assets.keySet().forEach(asset -> rig.append(asset, 100));
+        rig.journal.checkpoint();
+        rig.settle();
+        assertThat(parallel).hasSize(2);
     }
 
     @Test

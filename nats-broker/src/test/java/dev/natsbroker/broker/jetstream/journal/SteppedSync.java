@@ -3,11 +3,16 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** A sync thread that a test moves by hand. */
 public final class SteppedSync implements SyncExecutor {
     final Deque<Runnable> forces = new ArrayDeque<>();
     final Deque<Runnable> works = new ArrayDeque<>();
+
+    @Nullable
+    Executor helpers;
 
     @Override
     public void execute(Runnable force) {
@@ -17,6 +22,11 @@ public final class SteppedSync implements SyncExecutor {
     @Override
     public void executeLater(Runnable work) {
         works.add(work);
+    }
+
+    @Override
+    public @Nullable Executor helpers() {
+        return helpers;
     }
 
     /** Runs the next force or the next work; false if there is neither. */

@@ -61,9 +61,9 @@ public final class LaneLog implements LogListener {
         return shared.commits();
     }
 
-    /** Whether publishers wait for the next commit with little else in flight, so that other writes should not precede it. */
+    /** Whether publishers wait for the next commit, so that other writes should not precede it. */
     public boolean isAwaited() {
-        return !commits().isEmpty() && current.hasSmallCommits();
+        return !commits().isEmpty();
     }
 
     /** Where its stores write. Thread-safe. */
@@ -285,12 +285,6 @@ public final class LaneLog implements LogListener {
         public @Nullable BlobFiles blobs() {
             SharedLog own = log;
             return own == null ? null : own.blobs();
-        }
-
-        @Override
-        public boolean hasSmallCommits() {
-            SharedLog own = log;
-            return own != null && own.hasSmallCommits();
         }
 
         @Override

@@ -60,8 +60,8 @@ class PostponedWriteTest {
     }
 
     @Test
-    void shouldWriteInSmallerStepsBesideSmallCommits() throws IOException {
-        rig.log.smallCommits = true;
+    void shouldWriteInSmallerStepsWhileTheLogIsAwaited() throws IOException {
+
         append(4, 100);
         append(1, 10);
         tails.writePostponed();
@@ -111,7 +111,7 @@ class PostponedWriteTest {
         Random random = new Random(seed);
         for (int step = 0; step < 300; step++) {
             isLogAwaited = random.nextInt(4) > 0;
-            rig.log.smallCommits = step % 20 < 10;
+
             append(random.nextInt(8), random.nextInt(random.nextInt(10) == 0 ? 2 * TAIL_BYTES : 150));
             if (random.nextInt(3) == 0) {
                 tails.writePostponed();

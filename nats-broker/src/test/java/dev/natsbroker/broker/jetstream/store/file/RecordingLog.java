@@ -15,7 +15,7 @@ final class RecordingLog implements CommandLog {
     long position = 1000;
     boolean failing;
     boolean full;
-    boolean smallCommits;
+
     boolean replicated;
 
     @Override
@@ -36,11 +36,6 @@ final class RecordingLog implements CommandLog {
     @Override
     public boolean hasReplicas() {
         return replicated;
-    }
-
-    @Override
-    public boolean hasSmallCommits() {
-        return smallCommits;
     }
 
     @Override

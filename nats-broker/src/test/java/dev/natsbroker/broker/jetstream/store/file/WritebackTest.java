@@ -67,26 +67,16 @@ class WritebackTest {
     }
 
     @Test
-    void shouldSyncAReplicaOnlyWhileItsLoadLasts() {
+    void shouldSyncAReplicaFromItsFirstMebibyte() {
         rig.log.replicated = true;
-        FileStreamStore store = create(waiting::add);
 
-        append(store, 2 * MEBIBYTE, false);
-        assertThat(waiting).as("in a burst").isEmpty();
+        append(create(waiting::add), 2 * MEBIBYTE, false);
 
-        rig.log.position += 64 * MEBIBYTE; // by any stream of the log
-        append(store, 2 * MEBIBYTE, false);
-        assertThat(waiting).as("under lasting load").hasSize(1);
-
-        store.tick();
-        store.tick();
-        waiting.remove(0).run();
-        append(store, 2 * MEBIBYTE, false);
-        assertThat(waiting).as("in the next burst").isEmpty();
+        assertThat(waiting).hasSize(1);
     }
 
     @Test
-    void shouldNotTakeAFollowerThatAppliesEntriesForIdle() {
+    void shouldSyncWhatAFollowerApplies() {
         FileStoreRig leader = new FileStoreRig(2);
         leader.options = FileStoreOptions.DEFAULT;
         FileStreamStore original = leader.create();
@@ -99,28 +89,27 @@ class WritebackTest {
                     follower.asset().replay(entry.type(), entry.bytes(), 0, entry.bytes().length, entry.position()));
             leader.log.entries.clear();
             follower.tick();
-            rig.log.position += 64 * MEBIBYTE;
         }
 
         assertThat(waiting).hasSize(1);
     }
 
     @Test
-    void shouldRunOneSyncAtATime() {
-        append(create(waiting::add), 3 * MEBIBYTE, false);
+    void shouldTakeOnlyALargeBacklogFromBeforeTheLastTicksForCold() {
+        FileStreamStore store = create(waiting::add);
+        append(store, 2 * MEBIBYTE, false);
 
-        assertThat(waiting).hasSize(1);
+        store.tick();
+        assertThat(store.isColdFrom(1)).isFalse();
+
+        store.tick();
+        assertThat(store.isColdFrom(1)).isTrue();
+        assertThat(store.isColdFrom(store.lastSequence() - 100)).isFalse();
     }
 
     @Test
-    void shouldLeaveTheDiskToTheLogWhileItsCommitsAreSmall() {
-        FileStreamStore store = create(waiting::add);
-        rig.log.smallCommits = true;
-        append(store, 3 * MEBIBYTE, false);
-        assertThat(waiting).isEmpty();
-
-        rig.log.smallCommits = false;
-        append(store, 2 * MEBIBYTE, false);
+    void shouldRunOneSyncAtATime() {
+        append(create(waiting::add), 3 * MEBIBYTE, false);
 
         assertThat(waiting).hasSize(1);
     }

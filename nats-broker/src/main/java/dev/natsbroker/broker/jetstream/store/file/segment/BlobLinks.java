@@ -291,7 +291,7 @@ public final class BlobLinks {
 
     /** Releases the memory of an idle stream. */
     void release() {
-        writeback.idle();
+
         pieces = null;
     }
 }

@@ -433,7 +433,7 @@ public final class SegmentWriter {
         } catch (DiskFullException e) {
             throw noSpace(e);
         }
-        tail.useSmallSteps(isLogAwaited() && context.log().hasSmallCommits(), newest.written);
+        tail.useSmallSteps(isLogAwaited(), newest.written);
         tail.startAt(tail.offset + at, newest.written);
         System.arraycopy(written, at, tail.buffer, 0, kept);
         tail.appended(kept);

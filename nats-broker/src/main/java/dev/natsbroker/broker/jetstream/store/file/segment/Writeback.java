@@ -13,24 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Has a busy stream's segments written to the disk a little at a time. A device serves its requests in turn, so the log's syncs, and with them all
  * publishers, would otherwise wait at each checkpoint until it has written everything since the last one. Owned by the stream's lane.
- *
- * <p>That holds for large commits. Of small ones a checkpoint delays one in a thousand, whereas the steps would delay several in a hundred.
  */
 final class Writeback {
     /** Each step costs a sync. With a larger one, the commit that waits behind it raises the 99th percentile. */
     private static final int STEP_BYTES = 1 << 20;
 
-    /** Load that lasts for this much of the log meets every checkpoint. */
-    private static final long BURST_BYTES_MAX = 64 << 20;
-
-    private static final long IDLE = -1;
-
     private final StoreContext context;
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private long waitingBytes;
-
-    /** The position of the log at which the stream became busy. */
-    private long busySince = IDLE;
 
     Writeback(StoreContext context) {
         this.context = context;
@@ -38,7 +28,7 @@ final class Writeback {
 
     /** Counts bytes that were written to the page cache. Those of a queue that is being emptied may never have to reach the disk. */
     void written(Segment segment, SegmentFile file, int bytes) {
-        waitingBytes += segment.isMostlyDead() || context.log().hasSmallCommits() || isReplicatedBurst() ? 0 : bytes;
+        waitingBytes += segment.isMostlyDead() ? 0 : bytes;
         if (waitingBytes >= STEP_BYTES && isRunning.compareAndSet(false, true)) {
             waitingBytes = 0;
             Path own = context.files().segment(segment.first, segment.generation);
@@ -49,24 +39,6 @@ final class Writeback {
                 // the server is stopping, and its last checkpoint syncs the rest
             }
         }
-    }
-
-    /** Every replica pays for the steps, which slow a burst by more than the checkpoint that it may meet. */
-    private boolean isReplicatedBurst() {
-        if (!context.hasReplicas()) {
-            return false; // nor has a journal a position while it is recovered
-        }
-        long position = context.log().position();
-        if (busySince == IDLE) {
-            busySince = position;
-        }
-        return position - busySince < BURST_BYTES_MAX;
-    }
-
-    /** The stream was not used for some seconds. */
-    void idle() {
-        busySince = IDLE;
-        waitingBytes = 0;
     }
 
     private void force(Path path) {
