@@ -20,14 +20,8 @@ class CompilerHintsTest {
                 .map(line -> line.substring(line.indexOf(' ') + 1));
     }
 
-    static Stream<String> optimizedSooner() throws IOException {
-        return Files.readAllLines(Path.of("src/jvm/jetstream-options")).stream()
-                .filter(line -> line.contains("CompileThresholdScaling,"))
-                .map(line -> line.substring(line.indexOf(',') + 1, line.lastIndexOf(',')));
-    }
-
     @ParameterizedTest
-    @MethodSource({"hintsOnOurCode", "optimizedSooner"})
+    @MethodSource("hintsOnOurCode")
     void shouldNameWhatExists(String hint) throws ClassNotFoundException {
         String[] names = hint.split("::", 2);
         String type = names[0].replace("*", "");

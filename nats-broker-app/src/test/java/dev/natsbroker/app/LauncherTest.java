@@ -265,22 +265,6 @@ class LauncherTest {
     }
 
     @Test
-    void shouldOptimizeSoonerWithJetStream() throws Exception {
-        Path file = Files.writeString(root.resolve("streams.conf"), "jetstream { store_dir: data }");
-        String sooner = "/lib/jetstream-options";
-
-        assertThat(launch("-js").output()).as("an older build").doesNotContain(sooner);
-        Files.createFile(root.resolve(LIB).resolve("jetstream-options"));
-        launch("--make-cache");
-
-        assertThat(launch().output()).contains("AOTCache=").doesNotContain(sooner);
-        assertThat(launch("-js").output()).contains(sooner);
-        assertThat(launch("-c", file.toString()).output()).contains(sooner);
-        Files.writeString(file, "jetstream: disabled");
-        assertThat(launch("-c", file.toString()).output()).doesNotContain(sooner);
-    }
-
-    @Test
     void shouldReplaceACacheThatIsOlderThanTheBuild() throws Exception {
         launch(CLUSTER);
         try (Stream<Path> caches = Files.list(root.resolve(CACHES))) {
