@@ -34,6 +34,9 @@ final class TrainingStreams {
     private static final int ACKED_AT_ONCE = 25;
     private static final String INBOX = "train.inbox";
 
+    /** Needs more than one pack. */
+    private static final int PACKED_BATCH = 500;
+
     private final InetSocketAddress address;
     private final int replicas;
 
@@ -43,6 +46,7 @@ final class TrainingStreams {
     }
 
     void run() throws IOException {
+        readBacklogs();
         try (Client client = new Client(address)) {
             client.create("FILES", "file", replicas);
             client.create("MEMORY", "memory", replicas);
@@ -98,6 +102,24 @@ final class TrainingStreams {
         client.send("UNSUB 2\r\n");
         client.ask("$JS.API.CONSUMER.DELETE.BUCKET.watch", "");
         client.ask("$JS.API.STREAM.PURGE.BUCKET", "{\"filter\":\"bucket.1\",\"keep\":1}");
+    }
+
+    /**
+     * Reads ever longer backlogs to their ends, in packs, as the starter's listeners do. The short ones come first, while the JVM still profiles:
+     * each branch at the end of a backlog that the profile lacks has the whole delivery compiled again.
+     */
+    private void readBacklogs() throws IOException {
+        int stored = 0;
+        for (int blocks = 1; blocks < 2 * ROUNDS; blocks *= 2) {
+            try (Client client = new Client(address)) {
+                client.create("BACKLOG", "file", replicas);
+                client.publish("backlog", blocks, 128, 1, PIPELINED);
+                stored += blocks * BLOCK;
+                client.pullPacks("BACKLOG", "of" + stored, stored);
+                client.send("PUB backlog.0 4\r\nlone\r\n"); // a reader that has caught up gets no pack
+                client.acknowledgeNext(stored++);
+            }
+        }
     }
 
     /** A cluster has three logs, so at least two of these streams share one. */
@@ -240,6 +262,39 @@ final class TrainingStreams {
                 send(acks.toString());
                 left -= some.size();
             }
+        }
+
+        /** Reads {@code count} messages with a new consumer, and acknowledges them in ranges. Requests are left waiting. */
+        void pullPacks(String stream, String consumer, int count) throws IOException {
+            ask("$JS.API.CONSUMER.CREATE." + stream + '.' + consumer, """
+                    {"stream_name":"%s","config":{"durable_name":"%s","ack_policy":"explicit"}}""".formatted(stream, consumer));
+            String inbox = "train." + consumer;
+            String body = """
+                    {"batch":%s,"max_bytes":1048576,"expires":600000000000,"pack_bytes":262144}""".formatted(PACKED_BATCH);
+            String next = "PUB $JS.API.CONSUMER.MSG.NEXT." + stream + '.' + consumer + ' ' + inbox + ' ' + body.length()
+                    + "\r\n" + body + "\r\n";
+            send("SUB " + inbox + " 2\r\n");
+            long requested = 0;
+            for (long read = 0; read < count; read = acknowledgeNext(read)) {
+                for (; requested - read <= PACKED_BATCH; requested += PACKED_BATCH) {
+                    send(next);
+                }
+            }
+        }
+
+        /** Acknowledges the pack or message that follows the stream sequence {@code read}, and returns its last sequence. */
+        long acknowledgeNext(long read) throws IOException {
+            String reply = "";
+            while (reply.isEmpty()) { // skips the status at the end of a request
+                reply = receive(1).get(0);
+            }
+            // $JS.ACK.stream.consumer.deliveries.sequence, where a pack has 0 deliveries
+            String[] tokens = reply.split("\\.", -1);
+            tokens[4] = "1";
+            long last = Long.parseLong(tokens[5]);
+            String ack = last > read + 1 ? "+ACKS " + (read + 1) + '-' + last : "+ACK";
+            send("PUB " + String.join(".", tokens) + ' ' + ack.length() + "\r\n" + ack + "\r\n");
+            return Math.max(read, last);
         }
 
         void get(String stream, int rounds, int subjects) throws IOException {
