@@ -31,8 +31,9 @@ public record PackOrigin(
     private static final int RANGES_MAX = 100;
 
     private static final int SEQUENCES_MAX = 65_536;
-    private static final Comparator<PackedMessage> BY_PACK_AND_SEQUENCE =
-            Comparator.comparingLong(PackedMessage::pack).thenComparingLong(PackedMessage::streamSequence);
+    private static final Comparator<PackedMessage> BY_PACK_AND_SEQUENCE = (one, other) -> one.pack() == other.pack()
+            ? Long.compare(one.streamSequence(), other.streamSequence())
+            : Long.compare(one.pack(), other.pack());
 
     String ackSubject(PackedMessage.Numbers of) {
         return ackPrefix

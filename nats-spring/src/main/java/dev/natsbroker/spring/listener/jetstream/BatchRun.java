@@ -9,6 +9,7 @@ import dev.natsbroker.spring.transaction.DatabaseFailures;
 import dev.natsbroker.spring.transaction.TransactionWatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -61,13 +62,15 @@ final class BatchRun {
 
     /** @throws BatchFailureException with the messages that have failed, unless one exception has failed them all */
     void run() throws Exception {
-        call(IntStream.range(0, batch.deliveries().size()).boxed().toList());
+        Integer[] all = new Integer[batch.deliveries().size()];
+        Arrays.setAll(all, index -> index);
+        call(Arrays.asList(all), batch);
         while (!parts.isEmpty()) {
             List<Integer> unsettled = parts.removeFirst().stream()
                     .filter(index -> !batch.deliveries().get(index).isSettled())
                     .toList();
             if (!unsettled.isEmpty()) {
-                call(unsettled);
+                call(unsettled, batch.of(unsettled));
             }
         }
         if (failures.size() == batch.deliveries().size()
@@ -81,8 +84,7 @@ final class BatchRun {
         }
     }
 
-    private void call(List<Integer> part) {
-        ListenerDelivery.Batch some = batch.of(part);
+    private void call(List<Integer> part, ListenerDelivery.Batch some) {
         TransactionWatch transactions = TransactionWatch.open();
         try (transactions) {
             SchemaWait.run(
@@ -108,8 +110,7 @@ final class BatchRun {
     private void callOnce(ListenerDelivery.Batch some) throws Exception {
         ListenerDelivery first = some.deliveries().get(0);
         try {
-            handler.onMessages(
-                    some.deliveries().stream().map(ListenerDelivery::message).toList(), some);
+            handler.onMessages(some.messages(), some);
         } catch (BatchFailureException e) {
             Interrupts.check(first); // it would vouch for the other messages
             throw e;

@@ -8,6 +8,8 @@ import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import io.nats.client.Message;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,14 @@ final class ListenerDelivery extends Delivery implements Ack {
                 return one;
             }
             return ack instanceof Batch batch && !batch.deliveries.isEmpty() ? batch.deliveries.get(0) : null;
+        }
+
+        List<Message> messages() {
+            List<Message> messages = new ArrayList<>(deliveries.size());
+            for (ListenerDelivery delivery : deliveries) {
+                messages.add(delivery.message());
+            }
+            return Collections.unmodifiableList(messages);
         }
 
         /** Returns a handle for the deliveries at the given indexes. */
