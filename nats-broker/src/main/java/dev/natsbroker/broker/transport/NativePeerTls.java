@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -38,14 +39,18 @@ final class NativePeerTls {
     static @Nullable NativePeerTls of(TlsOptions options, TlsCredentials credentials, ServerLog log) {
         boolean isMutual = options.verify() || options.verifyAndMap();
         return isMutual
-                        && credentials.pairs().stream().noneMatch(NativePeerTls::isP521)
+                        && credentials.pairs().stream()
+                                .flatMap(pair -> pair.chain().stream())
+                                .noneMatch(NativePeerTls::needsJdk)
                         && TlsProvider.ofPeers(options, credentials).isNative()
                 ? new NativePeerTls(options, credentials, log)
                 : null;
     }
 
-    private static boolean isP521(TlsKeyPair pair) {
-        return pair.key() instanceof ECKey key && key.getParams().getOrder().bitLength() == 521;
+    private static boolean needsJdk(X509Certificate certificate) {
+        return certificate.getSigAlgName().startsWith("Ed")
+                || (certificate.getPublicKey() instanceof ECKey key
+                        && key.getParams().getOrder().bitLength() == 521);
     }
 
     /** The handler of an inbound connection; null if the JDK has to serve it. */
@@ -65,11 +70,15 @@ final class NativePeerTls {
         if (hasFailed.get()) {
             return null;
         }
-        SslContext context = contexts.get();
+        SslContext context = null;
         try {
+            context = contexts.get();
             SslHandler handler = creation.apply(context);
             handler.handshakeFuture().addListener(handshake -> ended(handshake.cause()));
             return handler;
+        } catch (TlsSetupException e) {
+            leaveToJdk(String.valueOf(e.getMessage()));
+            return null;
         } finally {
             ReferenceCountUtil.release(context); // the handler has retained it
         }
@@ -79,9 +88,14 @@ final class NativePeerTls {
         boolean isRejection = failure instanceof SSLException
                 && !(failure instanceof SslHandshakeTimeoutException)
                 && !TlsGate.isDisconnect(failure);
-        if (isRejection && !hasFailed.getAndSet(true)) {
-            log.info(
-                    "TLS provider for further connections between servers: JDK (a handshake with BoringSSL has failed)");
+        if (isRejection) {
+            leaveToJdk("a handshake with BoringSSL has failed");
+        }
+    }
+
+    private void leaveToJdk(String reason) {
+        if (!hasFailed.getAndSet(true)) {
+            log.info("TLS provider for further connections between servers: JDK (" + reason + ")");
         }
     }
 }
