@@ -81,6 +81,7 @@ public final class LeadershipTransfer {
 
     private Set<ReplicatedStreamOwner> incomplete = Set.of();
     private long leftSlowDiskAt;
+    private CompletableFuture<?> lastTurn = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
 
     /**
@@ -243,23 +244,27 @@ public final class LeadershipTransfer {
 
     /** The same for a server that stops now, and so has no time for one group after the other. */
     CompletableFuture<?> resignAtOnce() {
+        boolean isInTurns = !lastTurn.isDone();
         stopping.complete(null);
-        return resignAll(Departure.SHUTDOWN);
+        CompletableFuture<?> round = resignAll(Departure.SHUTDOWN);
+        // A group may have found a successor since its turn, or have come to this server.
+        return isInTurns ? round.thenCompose(over -> resignAll(Departure.SHUTDOWN)) : round;
     }
 
     /** @param choice selects among the servers that can take over a group */
     private void resign(String reason, UnaryOperator<List<String>> choice, int streamsAtOnce) {
         List<CompletableFuture<?>> all = new ArrayList<>();
-        CompletableFuture<?> turn = CompletableFuture.completedFuture(null);
+        lastTurn = CompletableFuture.completedFuture(null);
         int streams = 0;
         for (ReplicatedStreamOwner streamOwner : List.copyOf(streamOwners.led().values())) {
             int index = all.size();
-            CompletableFuture<Boolean> transfer = turn.thenCompose(due -> resign(streamOwner, reason, choice, index));
+            CompletableFuture<Boolean> transfer =
+                    lastTurn.thenCompose(due -> resign(streamOwner, reason, choice, index));
             all.add(transfer);
             streams += streamOwner.streamCount();
             if (streams >= streamsAtOnce) {
                 streams = 0;
-                turn = turnAfter(transfer, streamOwner.membership());
+                lastTurn = turnAfter(transfer, streamOwner.membership());
             }
         }
         if (meta.isLeader()) {
