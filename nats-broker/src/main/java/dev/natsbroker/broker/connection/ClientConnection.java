@@ -328,9 +328,9 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         return true;
     }
 
-    /** See {@link ClientProtocol#withdrawSubscriptions}. */
-    public boolean withdrawSubscriptions() {
-        return session.withdrawSubscriptions();
+    /** See {@link ClientProtocol#withdrawFromConsumers}. */
+    public boolean withdrawFromConsumers() {
+        return session.withdrawFromConsumers();
     }
 
     /** What it holds of the heap. */

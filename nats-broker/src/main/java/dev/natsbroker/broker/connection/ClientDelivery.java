@@ -56,6 +56,7 @@ final class ClientDelivery implements ClientSink, PackSink {
         session.traceDelivery(message, subscription);
         if (message.hasReply()) {
             login.replyReceived(message);
+            subscription.noteReplyOf(message);
         }
         if (number == subscription.deliveredMax()) {
             link.loop().run(() -> session.subscriptionDone(subscription));
@@ -97,6 +98,7 @@ final class ClientDelivery implements ClientSink, PackSink {
             return;
         }
         target.countAs(message, count, bodyBytes);
+        subscription.noteReplyOf(message);
         if (subscription.countAccepted(count)) {
             link.loop().run(() -> session.subscriptionDone(subscription));
         }

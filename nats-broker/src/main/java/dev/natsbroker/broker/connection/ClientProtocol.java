@@ -65,8 +65,11 @@ public interface ClientProtocol {
     /** Asks the client to reconnect to another server. */
     void announceDeparture();
 
-    /** Has other servers stop sending to the client, which is about to be closed. Returns whether messages may be on their way. */
-    default boolean withdrawSubscriptions() {
+    /**
+     * Has the consumers on other servers stop delivering to the client, which is about to be closed; returns whether it reads any. Its other
+     * subscriptions stay until then, because their messages would not wait for it.
+     */
+    default boolean withdrawFromConsumers() {
         return false;
     }
 

@@ -479,8 +479,8 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     }
 
     @Override
-    public boolean withdrawSubscriptions() {
-        return subscriptions.withdrawAll();
+    public boolean withdrawFromConsumers() {
+        return subscriptions.withdrawFromConsumers();
     }
 
     @Override

@@ -171,14 +171,12 @@ final class ClientSubscriptions {
         }
     }
 
-    /** See {@link ClientProtocol#withdrawSubscriptions}. It takes only one step, so as not to block the event loop. */
-    boolean withdrawAll() {
-        Map<Sid, Subscription> map = bySid;
-        if (map == null || map.isEmpty()) {
-            return false;
-        }
-        map.values().stream().limit(STEP).forEach(login.account().interest()::withdraw);
-        return true;
+    /** See {@link ClientProtocol#withdrawFromConsumers}. It takes only one step, so as not to block the event loop. */
+    boolean withdrawFromConsumers() {
+        List<Subscription> readers =
+                all().stream().filter(Subscription::readsConsumer).limit(STEP).toList();
+        readers.forEach(reader -> login.account().interest().withdraw(reader));
+        return !readers.isEmpty();
     }
 
     /** Stops delivery to all subscriptions immediately. Many subscriptions are removed in steps, so as not to block the event loop. */

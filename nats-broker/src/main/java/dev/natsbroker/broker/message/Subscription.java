@@ -33,6 +33,7 @@ public final class Subscription {
     private @Nullable Object indexEntry;
     private int heapBytes;
     private boolean withdrawn;
+    private volatile boolean readsConsumer;
 
     @SuppressWarnings("UnusedVariable") // accessed through DELIVERED
     private long delivered;
@@ -99,6 +100,18 @@ public final class Subscription {
     /** Whether it was removed; publishers that still see it in a cached match skip it. */
     public boolean isClosed() {
         return closed;
+    }
+
+    /** Whether it has received a consumer's message as its {@linkplain #isAddressee addressee}. */
+    public boolean readsConsumer() {
+        return readsConsumer && isAddressee();
+    }
+
+    /** Called with each delivery that has a reply subject. */
+    public void noteReplyOf(Message message) {
+        if (!readsConsumer && message.awaitsAck()) {
+            readsConsumer = true;
+        }
     }
 
     /** Whether other servers were told that it has ended, although it still receives. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LameDuck {
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** A route that hangs must not keep a client, which gets no new messages meanwhile, from another server. */
+    /** A route that hangs must not keep a client, whose consumers wait meanwhile, from another server. */
     private static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final BrokerView broker;
@@ -71,13 +71,13 @@ final class LameDuck {
     }
 
     /**
-     * The client still gets what is on its way from other servers: a consumer's message would come again only after its ack wait. The second round
+     * The client still gets what consumers on other servers have sent, which would come again only after its ack wait. The second round
      * trip is for what their other threads were sending during the first. Runs on the client's event loop.
      */
     private void drainAndClose(ClientConnection client) {
         Runnable close = () -> client.requestClose(CloseReason.SERVER_SHUTDOWN);
         ClusterService others = cluster;
-        if (others != null && client.withdrawSubscriptions()) {
+        if (others != null && client.withdrawFromConsumers()) {
             others.roundTripOnRoutes()
                     .thenCompose(first -> others.roundTripOnRoutes())
                     .thenRun(close);
