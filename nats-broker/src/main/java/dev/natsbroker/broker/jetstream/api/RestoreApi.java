@@ -61,7 +61,7 @@ final class RestoreApi {
                 request,
                 restore,
                 memory.new Share(),
-                wanted.state.lastSeq(),
+                wanted.state,
                 admitted,
                 () -> admitArchived(request, admitted.config(), restore.consumers(), rights));
         return CompletableFuture.completedFuture(ApiResponse.of("stream_restore_response")

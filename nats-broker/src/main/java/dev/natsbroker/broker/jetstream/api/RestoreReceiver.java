@@ -25,6 +25,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.operation.OperationState;
 import dev.natsbroker.broker.operation.SteppedOperation;
 import dev.natsbroker.broker.runtime.Timers;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -89,7 +90,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     private final ApiContext context;
     private final ApiRequest request;
     private final StreamRestore restore;
-    private final long lastSequence;
+    private final StreamState archived;
     private final String name;
     private final String subject;
     private final StreamAdmin.Restore admitted;
@@ -108,6 +109,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     private @Nullable StreamEntry entry;
     private @Nullable StreamInfo localInfo;
     private String info = "";
+    private String positions = "";
     private long bytes;
 
     RestoreReceiver(
@@ -115,7 +117,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             ApiRequest request,
             StreamRestore restore,
             RestoreMemory.Share memory,
-            long lastSequence,
+            StreamState archived,
             StreamAdmin.Restore admitted,
             Supplier<CompletableFuture<Void>> admitConsumers) {
         super(
@@ -133,7 +135,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
         this.restore = restore;
         this.memory = memory;
         this.archive = new ArchiveReader(memory::reserve);
-        this.lastSequence = lastSequence;
+        this.archived = archived;
         this.name = admitted.config().name();
         this.subject = "$JS.SNAPSHOT.RESTORE." + name + '.' + context.ids().get();
         this.start = context.clock().now();
@@ -324,6 +326,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
         String path = file.text();
         if (path.equals(ArchiveEntry.STATE)) {
             restore.requireSpaceFor(StreamState.read(file.payload()).bytes());
+            positions = ArchivedPositions.in(file.payload()).originPositions();
         } else if (path.startsWith(ArchiveEntry.CONSUMERS)) {
             restore.add(path.substring(ArchiveEntry.CONSUMERS.length()), ConsumerArchive.fromBytes(file.payload()));
         }
@@ -346,6 +349,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
 
     private CompletableFuture<StreamEntry> startStream() {
         restore.run(this::skipToEnd);
+        restore.run(stream -> stream.origins().restore(positions));
         return request.account().restores().finish(restore).thenCompose(StreamEntry::whenListening);
     }
 
@@ -366,10 +370,13 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
         return admitted.placement().apply(local).thenAccept(json -> info = json);
     }
 
-    /** Messages at the end may have been deleted: their sequences are not reused. */
+    /** Messages at the end may have been deleted: their sequences are not reused. The time of a mirror's last one is part of its position. */
     private void skipToEnd(Stream stream) {
-        if (lastSequence > stream.store().lastSequence()) {
-            stream.store().skipTo(lastSequence, stream.services().clock().epochNanos());
+        if (archived.lastSeq() > stream.store().lastSequence()) {
+            long time = stream.config().mirror() == null
+                    ? stream.services().clock().epochNanos()
+                    : Math.max(0, TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, archived.lastTime())));
+            stream.store().skipTo(archived.lastSeq(), time);
         }
     }
 

@@ -13,7 +13,6 @@ import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.operation.Operation;
@@ -258,6 +257,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         final StreamConfig config;
         final StreamState state;
         private final Map<String, ConsumerArchive> consumers = new LinkedHashMap<>();
+        private final String positions;
         private final long epochNanos;
         private final StoredMessage message = new StoredMessage();
         private long next;
@@ -266,6 +266,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
             this.config = stream.stream().config();
             this.state = StreamInfos.state(stream);
             this.epochNanos = stream.stream().services().clock().epochNanos();
+            this.positions = stream.stream().origins().positions();
             this.next = state.firstSeq();
             // Mirrors and sources recreate their direct consumers, and no server restores one.
             stream.all().stream()
@@ -278,7 +279,9 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
             List<ArchiveEntry> files = new ArrayList<>();
             // nats-server reads as many consumers as the state counts.
             files.add(ArchiveEntry.file(
-                    ArchiveEntry.STATE, epochNanos, GoJson.compact(state.withConsumers(consumers.size()))));
+                    ArchiveEntry.STATE,
+                    epochNanos,
+                    new ArchivedPositions(positions).beside(state.withConsumers(consumers.size()))));
             consumers.forEach((name, archive) ->
                     files.add(ArchiveEntry.file(ArchiveEntry.CONSUMERS + name, epochNanos, archive.toBytes())));
             return files;

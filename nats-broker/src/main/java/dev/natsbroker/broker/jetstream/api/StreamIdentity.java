@@ -9,13 +9,15 @@ import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 
 /** Tells mirrors and sources whether their origin is still the stream that they have read. Called on the stream's lane. */
-record StreamIdentity(String hash) {
+record StreamIdentity(String hash, long lastSequence) {
     static final String HEADER = "Nats-Stream-Identity";
 
     /** A migrated stream keeps its identity, or its sources would start again at its first message. */
     static StreamIdentity of(Stream stream) {
         String original = StreamNote.of(stream.store()).original();
-        return new StreamIdentity(ShortHash.of(original.isEmpty() ? GoJson.text(stream.created()) : original));
+        return new StreamIdentity(
+                ShortHash.of(original.isEmpty() ? GoJson.text(stream.created()) : original),
+                stream.store().lastSequence());
     }
 
     /** Rejects a request to resume in another stream than the one that its sender has read. */
@@ -39,6 +41,7 @@ record StreamIdentity(String hash) {
     /** Callable from any thread. */
     ApiResponse addTo(ApiResponse response) {
         return response.withHeaders(
-                ("NATS/1.0\r\n" + HEADER + ": " + hash + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+                ("NATS/1.0\r\n" + HEADER + ": " + hash + "\r\nNats-Last-Sequence: " + lastSequence + "\r\n\r\n")
+                        .getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -374,6 +374,11 @@ public final class Stream {
         return origins.sourceInfos();
     }
 
+    /** The mirror or the sources. */
+    public StreamOrigins origins() {
+        return origins;
+    }
+
     /** Completes on the lane when the stream has subscribed to exactly its configured subjects. */
     public CompletableFuture<Void> listening() {
         CompletableFuture<Void> serving = new CompletableFuture<>();

@@ -12,11 +12,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -33,6 +36,8 @@ public final class CrashingServer implements FaultyServers {
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private final Map<String, Consumer<Answer>> inboxes = new HashMap<>();
     private final EngineLife.Shape shape;
+    private final Map<String, Runnable> exported = new TreeMap<>();
+    private final List<EngineLife.Heard> leaving = new ArrayList<>();
     private EngineLife server;
     private int crashes;
 
@@ -52,10 +57,15 @@ public final class CrashingServer implements FaultyServers {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        exported.replaceAll((subject, former) -> life.listenTo(subject));
         return life;
     }
 
     private void hear(EngineLife.Heard heard) {
+        if (!heard.inbox().startsWith("_R.")) {
+            leaving.add(heard);
+            return;
+        }
         String reply = Objects.requireNonNullElse(heard.reply(), "");
         Objects.requireNonNull(inboxes.get(heard.inbox())).accept(new Answer(reply, heard.headers(), heard.payload()));
     }
@@ -90,6 +100,42 @@ public final class CrashingServer implements FaultyServers {
         inboxes.put(inbox, answers);
         String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
         server.publish(subject, inbox, block, body.replace('\'', '"'));
+    }
+
+    @Override
+    public void send(String subject, byte[] payload, Consumer<Answer> answers) {
+        String inbox = "_R." + inboxes.size();
+        inboxes.put(inbox, answers);
+        server.publish(subject, inbox, "", payload);
+    }
+
+    /** Collects the messages of a subject for {@link #takeExported}. */
+    void export(String subject) {
+        exported.computeIfAbsent(subject, server::listenTo);
+    }
+
+    void endExport(String subject) {
+        Optional.ofNullable(exported.remove(subject)).ifPresent(Runnable::run);
+    }
+
+    List<EngineLife.Heard> takeExported() {
+        List<EngineLife.Heard> taken = List.copyOf(leaving);
+        leaving.clear();
+        return taken;
+    }
+
+    void forward(EngineLife.Heard heard, String to) {
+        server.forward(heard, to);
+    }
+
+    /** Takes a snapshot of the disk; the result restarts the server on it. */
+    Runnable snapshot() {
+        SimulatedDisk snapshot = server.disk.copy();
+        return () -> {
+            server.close();
+            clock.advance(Duration.ofSeconds(1));
+            server = start(snapshot.copy());
+        };
     }
 
     @Override

@@ -194,7 +194,8 @@ final class EngineLife implements AutoCloseable {
         };
     }
 
-    private void listenTo(String subject) {
+    /** Returns what ends the subscription. */
+    Runnable listenTo(String subject) {
         Subscription all = new Subscription(
                 new MessageSink() {
                     @Override
@@ -210,6 +211,7 @@ final class EngineLife implements AutoCloseable {
                 null,
                 bytes("1"));
         account.interest().add(all);
+        return () -> account.interest().remove(all);
     }
 
     private void hear(Message message) {
@@ -223,7 +225,7 @@ final class EngineLife implements AutoCloseable {
                 text(message.shownBuffer(), message.shownOffset(), message.shownLength()),
                 message.hasReply() ? text(bytes, message.replyOffset(), message.replyLength()) : null,
                 text(bytes, body, message.headersLength()),
-                text(bytes, body + message.headersLength(), message.bodyLength() - message.headersLength()));
+                FaultyServers.payloadOf(message));
         SimulationTrace.print(clock.nanoTime(), heard, "after disk operation", disk.operations());
         client.accept(heard);
     }
@@ -337,10 +339,21 @@ final class EngineLife implements AutoCloseable {
         publish(subject, reply, headers, bytes(payload));
     }
 
+    /** Publishes what was heard on another server, as a leaf node would. */
+    void forward(Heard heard, String to) {
+        OutboundMessage message = new OutboundMessage().to(bytes(to));
+        if (!heard.subject().equals(heard.inbox())) {
+            message.shownAs(bytes(heard.subject()), 0, heard.subject().length());
+        }
+        publish(message, heard.reply(), heard.headers(), bytes(heard.payload()));
+    }
+
     void publish(String subject, @Nullable String reply, String headers, byte[] payload) {
         SimulationTrace.print(clock.nanoTime(), "client:", subject, reply, headers, payload);
-        OutboundMessage message = new OutboundMessage();
-        message.to(bytes(subject));
+        publish(new OutboundMessage().to(bytes(subject)), reply, headers, payload);
+    }
+
+    private void publish(OutboundMessage message, @Nullable String reply, String headers, byte[] payload) {
         if (reply != null) {
             message.reply(bytes(reply), 0, bytes(reply).length);
         }

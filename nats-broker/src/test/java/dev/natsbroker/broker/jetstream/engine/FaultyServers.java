@@ -22,6 +22,9 @@ public interface FaultyServers {
     /** How the inboxes of a client begin whose permissions deny {@link #SECRET}. */
     String DENIED_INBOX = "_R.denied.";
 
+    /** How the inboxes begin whose payloads have a character for each byte. */
+    String BINARY_INBOX = "_R.binary.";
+
     String SECRET = "jobs.secret";
 
     /** Refuses a delivery as the connection of that client would. */
@@ -39,6 +42,17 @@ public interface FaultyServers {
             batch.denied();
         }
         return isDenied;
+    }
+
+    /** The payload of a message, as its inbox takes it. */
+    static String payloadOf(Message message) {
+        String inbox = new String(
+                message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
+        return new String(
+                message.buffer(),
+                message.bodyOffset() + message.headersLength(),
+                message.bodyLength() - message.headersLength(),
+                inbox.startsWith(BINARY_INBOX) ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
     }
 
     /** An answer or a delivery. */
@@ -64,6 +78,9 @@ public interface FaultyServers {
 
     /** The same with a reply subject of the caller's choice, below {@code _R}. */
     void publish(String subject, String reply, List<String> headers, String body, Consumer<Answer> answers);
+
+    /** Sends bytes as a request. */
+    void send(String subject, byte[] payload, Consumer<Answer> answers);
 
     /** Lets them work for a while. */
     void run(Duration time);

@@ -59,6 +59,11 @@ final class FaultyCluster implements FaultyServers {
         cluster.client.ask(subject, reply, headers, body, passingTo(answers));
     }
 
+    @Override
+    public void send(String subject, byte[] payload, Consumer<Answer> answers) {
+        cluster.client.send(subject, payload, passingTo(answers));
+    }
+
     private static Consumer<SimulatedClient.Heard> passingTo(Consumer<Answer> answers) {
         return heard -> answers.accept(new Answer(heard.reply(), heard.headers(), heard.payload()));
     }

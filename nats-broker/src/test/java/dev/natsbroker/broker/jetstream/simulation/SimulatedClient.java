@@ -58,7 +58,7 @@ final class SimulatedClient {
                 .accept(new Heard(
                         text(message, message.replyOffset(), message.replyLength()),
                         text(message, body, message.headersLength()),
-                        text(message, body + message.headersLength(), message.bodyLength() - message.headersLength())));
+                        FaultyServers.payloadOf(message)));
     }
 
     private static String text(Message message, int offset, int length) {

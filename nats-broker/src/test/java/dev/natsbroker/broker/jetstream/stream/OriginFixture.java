@@ -112,6 +112,11 @@ public final class OriginFixture implements AutoCloseable {
 
     /** The consumer is there and begins after {@code delivered}. */
     public void accept(Received request, long delivered, String identity) {
+        accept(request, delivered, 0, identity);
+    }
+
+    /** The same, with {@code pending} messages to deliver. */
+    public void accept(Received request, long delivered, long pending, String identity) {
         String headers = identity.isEmpty() ? "" : StreamFixture.block("Nats-Stream-Identity: " + identity);
         answer(
                 request,
@@ -120,7 +125,7 @@ public final class OriginFixture implements AutoCloseable {
                         + consumer
                         + "\",\"config\":{\"deliver_subject\":\"" + deliver
                         + "\",\"ack_policy\":\"none\",\"deliver_policy\":\"all\"},\"delivered\":{\"consumer_seq\":0,\"stream_seq\":"
-                        + delivered + "}}");
+                        + delivered + "},\"num_pending\":" + pending + "}");
     }
 
     public void reject(Received request, int code, int errCode, String description) {

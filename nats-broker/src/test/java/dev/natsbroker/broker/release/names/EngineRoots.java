@@ -77,6 +77,7 @@ final class EngineRoots {
                 root(STORED, "consumer", GO_JSON, "jetstream.engine.storage.ConsumerDefinition"),
                 root(STORED, "archived-consumer", GO_JSON, "jetstream.engine.storage.ConsumerArchive"),
                 root(STORED, "archived-stream-state", GO_JSON, "jetstream.info.StreamState"),
+                root(STORED, "archived-positions", GO_JSON, "jetstream.api.ArchivedPositions"),
                 root(STORED, "subject-limit", GO_JSON, "jetstream.model.SubjectLimit"),
                 root(STORED, "sender-header", GO_JSON, "routing.VerifiedSender$Sender"),
                 root(SENT, "heartbeat", JAVA_JSON, "jetstream.peer.Heartbeat"),

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
-import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
@@ -14,6 +13,7 @@ import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
@@ -21,6 +21,7 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,6 +32,8 @@ final class MirrorLink extends OriginLink {
     private static final HeaderGuard CHECKED = HeaderGuard.of().andPrefixes("Nats-Expected-", "Nats-Batch-");
     private static final ApiError DIVERGED = JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
             "the origin was created again or has lost messages, and now has others than the mirror");
+    private static final ApiError AHEAD = JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
+            "the origin was created again or has lost messages, and now ends before the mirror");
     private static final int API_LEVEL = 4;
 
     /** With fewer pending messages than this, the mirror serves Direct Get for its origin. */
@@ -41,6 +44,9 @@ final class MirrorLink extends OriginLink {
     private final Consumer<Boolean> onCaughtUp;
     private final MirroredOrigin origin;
     private final IncomingMessage incoming = new IncomingMessage();
+
+    /** Whether the origin lacks the mirror's last sequences. One that is a mirror itself gets them again. */
+    private boolean isAhead;
 
     MirrorLink(
             StreamContext context,
@@ -53,7 +59,8 @@ final class MirrorLink extends OriginLink {
         this.ingest = ingest;
         this.usage = usage;
         this.onCaughtUp = onCaughtUp;
-        this.origin = new MirroredOrigin(context.store());
+        this.origin = new MirroredOrigin(
+                context.store(), StreamNote.of(context.store()).sources());
     }
 
     @Override
@@ -81,43 +88,49 @@ final class MirrorLink extends OriginLink {
     }
 
     @Override
-    OriginRequest request() {
+    long position() {
+        return origin.hasDiverged() ? 0 : context.store().lastSequence();
+    }
+
+    @Override
+    OriginRequest request(long from, boolean withIdentity) {
         String deliver = OriginRequest.deliverSubject(source, "M", names);
         ConsumerConfigBuilder config =
                 OriginRequest.consumer(source, consumerName(), deliver, metadata(context, "mirror"));
         originSequence = context.store().lastSequence();
-        boolean isNew = origin.position() == 0;
-        long start = isNew ? source.optStartSeq() : origin.position() + 1;
+        long start = from == 0 ? source.optStartSeq() : from;
         if (start != 0) {
             config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(start);
-        } else if (isNew && source.optStartTime() != null) {
+        } else if (source.optStartTime() != null) {
             config.deliverPolicy(DeliverPolicy.BY_START_TIME).optStartTime(source.optStartTime());
         } else {
             config.deliverPolicy(DeliverPolicy.ALL);
         }
-        return new OriginRequest(source, config.build(), API_LEVEL, origin.identity());
+        return new OriginRequest(source, config.build(), API_LEVEL, withIdentity ? origin.identity() : "");
     }
 
     @Override
-    void forgetOrigin() {
-        origin.replaced();
+    void originChanged() {
+        origin.changed();
         onCaughtUp.accept(false);
     }
 
     @Override
     @Nullable
-    ApiError connected(OriginAnswer answer, String identity) {
+    ApiError connected(OriginAnswer answer, OriginStatus stated) {
         WritableStore store = context.store();
         long delivered = answer.deliveredSequence();
-        origin.identified(identity);
+        isAhead = store.lastTimeNanos() != 0
+                && stated.lastSequence() >= 0
+                && stated.lastSequence() < store.lastSequence();
+        if (origin.identified(stated.identity()) || isAhead || origin.hasDiverged()) {
+            originChanged();
+        }
         if (origin.hasDiverged()) {
             stands(DIVERGED);
             return DIVERGED;
         }
-        origin.matchedUpTo(delivered);
-        if (!origin.isVerified()) {
-            onCaughtUp.accept(false);
-        }
+
         if (delivered > store.lastSequence()) {
             try {
                 store.skipTo(delivered, 0);
@@ -131,13 +144,25 @@ final class MirrorLink extends OriginLink {
     }
 
     @Override
+    boolean has(Message message, DeliveryReply delivery) {
+        long sequence = delivery.streamSequence();
+        return sequence <= originSequence
+                && (precedesStart(delivery) || origin.matches(message, sequence, delivery.timeNanos()));
+    }
+
+    private boolean precedesStart(DeliveryReply delivery) {
+        Instant time = source.optStartTime();
+        return delivery.streamSequence() < source.optStartSeq()
+                || (time != null
+                        && Instant.ofEpochSecond(0, delivery.timeNanos()).isBefore(time));
+    }
+
+    @Override
     boolean take(Message message, DeliveryReply delivery) {
         long sequence = delivery.streamSequence();
-        if (!origin.isVerified() && !verify(message, delivery)) {
-            return false;
-        }
         if (sequence <= originSequence) {
-            return true;
+            diverge();
+            return false;
         }
         incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         stripHeaders(incoming);
@@ -149,6 +174,7 @@ final class MirrorLink extends OriginLink {
             return false;
         }
         try {
+            origin.copying(sequence, delivery.timeNanos());
             ingest.mirror(sequence, delivery.timeNanos(), incoming);
         } catch (StoreFullException e) {
             return false;
@@ -158,22 +184,11 @@ final class MirrorLink extends OriginLink {
     }
 
     /** The mirror keeps its messages, which may be the only copy of the former origin. */
-    private boolean verify(Message message, DeliveryReply delivery) {
-        long sequence = delivery.streamSequence();
-        try {
-            if (sequence > originSequence
-                    || context.store().query(() -> origin.matches(message, sequence, delivery.timeNanos()))) {
-                origin.matchedUpTo(sequence);
-                return true;
-            }
-        } catch (MissingMessageException e) {
-            stands(e.error());
-            return false;
-        }
+    private void diverge() {
         origin.diverged();
+        onCaughtUp.accept(false);
         stands(DIVERGED);
         failed(DIVERGED);
-        return false;
     }
 
     /**
@@ -205,10 +220,20 @@ final class MirrorLink extends OriginLink {
     }
 
     @Override
-    void caughtUpTo(long pending) {
-        if (pending < CAUGHT_UP && origin.isVerified()) {
-            onCaughtUp.accept(true);
+    void caughtUpTo(long sequence, long pending) {
+        if (sequence >= originSequence) {
+            isAhead = false;
+            if (pending < CAUGHT_UP) {
+                onCaughtUp.accept(true);
+            }
         }
+    }
+
+    @Override
+    @Nullable
+    ApiError problem() {
+        ApiError problem = super.problem();
+        return problem == null && isAhead ? AHEAD : problem;
     }
 
     @Override

@@ -1,60 +1,49 @@
 package dev.natsbroker.broker.jetstream.stream.origin;
 
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import dev.natsbroker.broker.message.Message;
 import java.util.Arrays;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Whether a mirror's origin is still the stream that it has copied. An origin with another identity may be a restored backup, which the mirror
- * can follow, or a new stream, whose sequences the mirror has used up. So its messages are compared with the copies. Owned by the lane.
- *
- * <pre>
- *   verified ── the identity changes ──→ unverified ── all up to the mirror's last sequence matches ──→ verified
- *                                         ↑↓ a message differs, until the identity changes again
- *                                      diverged
- * </pre>
+ * Whether a mirror's origin is still the stream that it has copied. A mirror has the origin's sequences and timestamps, so its messages are its
+ * position. It cannot follow an origin that has another message at one of its sequences: it has then <em>diverged</em>, until the origin's identity
+ * changes. Owned by the lane.
  */
 final class MirroredOrigin {
-    private enum State {
-        VERIFIED(""),
-        UNVERIFIED("?"),
-        DIVERGED("!");
+    private static final String DIVERGED = "!";
 
-        /** Precedes the identity in the note. */
-        private final String mark;
+    /** Another server has chosen it, and it is sent back in a header. */
+    private static final String IDENTITY = "\\w{1,64}";
 
-        State(String mark) {
-            this.mark = mark;
-        }
-
-        static State in(String note) {
-            return Stream.of(UNVERIFIED, DIVERGED)
-                    .filter(each -> note.startsWith(each.mark))
-                    .findAny()
-                    .orElse(VERIFIED);
-        }
-    }
+    /** Release 0.6.0 writes a question mark while it compares. */
+    private static final Pattern NOTE = Pattern.compile("[!?]?(" + IDENTITY + ")?(?:\n(\\d+)@(\\d+))?");
 
     private final StreamStore store;
     private final StoredMessage copy = new StoredMessage();
-    private String identity;
-    private State state;
-    private long matchedSequence;
+    private String identity = "";
+    private boolean hasDiverged;
+    private boolean hasChanged;
 
-    MirroredOrigin(StreamStore store) {
-        String noted = StreamNote.of(store).sources();
+    /** Where the origin's clock was last set back, and the latest timestamp before that. */
+    private long setBackSequence;
+
+    private long setBackFromNanos;
+
+    MirroredOrigin(StreamStore store, String note) {
         this.store = store;
-        this.state = State.in(noted);
-        String known = noted.substring(state.mark.length());
-        this.identity = isIdentity(known) ? known : "";
-    }
-
-    /** Another server has chosen it, and it is sent back in a header. */
-    private static boolean isIdentity(String text) {
-        return text.matches("\\w{1,64}");
+        Matcher noted = NOTE.matcher(note);
+        if (noted.matches()) {
+            hasDiverged = note.startsWith(DIVERGED);
+            identity = Objects.requireNonNullElse(noted.group(1), "");
+            setBackSequence = SourceHeader.number(Objects.requireNonNullElse(noted.group(2), "0"));
+            setBackFromNanos = SourceHeader.number(Objects.requireNonNullElse(noted.group(3), "0"));
+        }
     }
 
     /** The last known identity; empty if there is none. */
@@ -62,72 +51,75 @@ final class MirroredOrigin {
         return identity;
     }
 
-    /** The sequence after which the origin has to deliver; 0 for its start. */
-    long position() {
-        return isVerified() ? store.lastSequence() : matchedSequence;
-    }
-
-    boolean isVerified() {
-        return state == State.VERIFIED;
-    }
-
     boolean hasDiverged() {
-        return state == State.DIVERGED;
+        return hasDiverged;
     }
 
     /** It stays so when the origin's limits remove the message that differs, or the mirror would mix two streams. */
     void diverged() {
-        state = State.DIVERGED;
-        matchedSequence = 0;
+        hasDiverged = true;
         save();
     }
 
-    /** The origin is not the known one. */
-    void replaced() {
-        identity = "";
-        state = State.UNVERIFIED;
-        matchedSequence = 0;
-        save();
+    /** The origin has another identity, or has lost messages. */
+    void changed() {
+        hasChanged = true;
     }
 
-    /** The origin has stated its identity, which older servers leave empty. */
-    void identified(String stated) {
-        if (isIdentity(stated) && !stated.equals(identity)) {
-            if (!identity.isEmpty()) {
-                replaced();
-            }
-            identity = stated;
+    /** The origin has stated its identity, which older servers leave empty. Returns whether that replaces another one. */
+    boolean identified(String stated) {
+        if (!stated.matches(IDENTITY) || stated.equals(identity)) {
+            return false;
+        }
+        boolean replaces = !identity.isEmpty();
+        hasDiverged &= !replaces;
+        identity = stated;
+        save();
+        return replaces;
+    }
+
+    /** Called before a copy is stored. */
+    void copying(long sequence, long timeNanos) {
+        if (timeNanos < store.lastTimeNanos()) {
+            setBackSequence = sequence;
+            setBackFromNanos = Math.max(setBackFromNanos, store.lastTimeNanos());
             save();
         }
     }
 
-    /** Whether the mirror has had this message. If a limit has removed the copy, only the timestamp can tell. */
+    /** Whether the mirror has had this message. If the copy is removed or cannot be read, only the timestamp can tell. */
     boolean matches(Message message, long sequence, long timeNanos) {
-        if (!store.read(sequence, copy)) {
-            return timeNanos <= store.lastTimeNanos();
+        if (!isRead(sequence)) {
+            long latest = Math.max(store.lastTimeNanos(), sequence < setBackSequence ? setBackFromNanos : 0);
+            return latest == 0 ? !hasChanged : timeNanos <= latest;
         }
-        return copy.timeNanos() == timeNanos
-                && Arrays.equals(
-                        copy.buffer(),
-                        copy.payloadOffset(),
-                        copy.payloadOffset() + copy.payloadLength(),
-                        message.buffer(),
-                        message.bodyOffset() + message.headersLength(),
-                        message.bodyOffset() + message.bodyLength());
+        return copy.timeNanos() == timeNanos && (!hasChanged || hasPayloadOf(message));
     }
 
-    /** Up to {@code sequence}, the origin has no message that the mirror lacks. */
-    void matchedUpTo(long sequence) {
-        matchedSequence = sequence;
-        if (state == State.UNVERIFIED && sequence >= store.lastSequence()) {
-            state = State.VERIFIED;
-            save();
+    private boolean hasPayloadOf(Message message) {
+        return Arrays.equals(
+                copy.buffer(),
+                copy.payloadOffset(),
+                copy.payloadOffset() + copy.payloadLength(),
+                message.buffer(),
+                message.bodyOffset() + message.headersLength(),
+                message.bodyOffset() + message.bodyLength());
+    }
+
+    private boolean isRead(long sequence) {
+        try {
+            return store.query(() -> store.read(sequence, copy));
+        } catch (MissingMessageException e) {
+            return false; // the store reports it
         }
     }
 
-    private void save() {
+    void save() {
         if (!store.hasFailed()) {
-            StreamNote.of(store).withSources(state.mark + identity).saveIn(store);
+            String setBack = setBackSequence > 0 ? "\n" + setBackSequence + '@' + setBackFromNanos : "";
+            StreamNote.of(store)
+                    .withSources((hasDiverged ? DIVERGED : "") + identity + setBack)
+                    .saveIn(store);
         }
     }
 }

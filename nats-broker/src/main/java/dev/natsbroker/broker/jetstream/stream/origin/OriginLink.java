@@ -61,7 +61,14 @@ abstract class OriginLink {
 
     private long receivedTimeNanos;
 
+    /** Whether the consumer can be given up for another one, because its deliveries remove nothing from the origin. */
+    private boolean isReplaceable;
+
+    /** Whether the origin may have messages before the consumer's start. */
+    private boolean startsMidway;
+
     private final DeliveryReply reply = new DeliveryReply();
+    private final OriginSearch search = new OriginSearch();
     private final OriginStatus status = new OriginStatus();
     private final FlowControlStall stall = new FlowControlStall();
     private byte[] consumer = NO_CONSUMER;
@@ -95,21 +102,32 @@ abstract class OriginLink {
         context.services().work().begin(transforms);
     }
 
-    /** Builds the next request to the origin. */
-    abstract OriginRequest request();
-
-    /** Called when the origin has created the consumer; returns why the stream cannot follow it, or null. */
-    abstract @Nullable ApiError connected(OriginAnswer answer, String identity);
+    /** The origin sequence at which a connection begins, usually that of the last copied message; 0 for the configured start. */
+    abstract long position();
 
     /**
-     * Handles the next delivered message, which may repeat one of an earlier connection.
+     * Builds the next request to the origin.
+     *
+     * @param start a sequence, or 0 for the configured start
+     * @param withIdentity whether an origin that is not the known one is to reject it
+     */
+    abstract OriginRequest request(long start, boolean withIdentity);
+
+    /** Called when the origin has created the consumer; returns why the stream cannot follow it, or null. */
+    abstract @Nullable ApiError connected(OriginAnswer answer, OriginStatus stated);
+
+    /** Whether the stream has had the next delivered message. */
+    abstract boolean has(Message message, DeliveryReply delivery);
+
+    /**
+     * Stores a message that the stream has not had.
      *
      * @return false if it must be redelivered on a new connection
      */
     abstract boolean take(Message message, DeliveryReply delivery);
 
-    /** Handles an origin whose identity has changed. */
-    abstract void forgetOrigin();
+    /** Called when the origin has another identity, or fewer messages than the stream has had. */
+    abstract void originChanged();
 
     /** Schedules a connection attempt, rate-limited, with backoff and jitter. */
     final void connectSoon() {
@@ -133,7 +151,7 @@ abstract class OriginLink {
         asked = true;
         askedNanos = now();
         error = null;
-        ask(request());
+        ask(request(search.start(position()), !search.isRejected()));
     }
 
     private void ask(OriginRequest request) {
@@ -149,8 +167,7 @@ abstract class OriginLink {
     private void timedOut(OriginRequest request, boolean counts) {
         if (asking == request) {
             fails += counts ? 1 : 0;
-            disconnect();
-            connectSoon();
+            retry();
             StreamConsumerSource durable = source.consumer();
             if (durable != null) {
                 deliveries = context.host().subscribe(durable.deliverSubject(), null, message -> probed());
@@ -186,7 +203,8 @@ abstract class OriginLink {
         } else if (rejection != null
                 && rejection.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH)
                 && !request.identity().isEmpty()) {
-            forgetOrigin();
+            search.rejected();
+            originChanged();
             connectSoon();
         } else if (rejection != null) {
             failed(rejection);
@@ -195,7 +213,7 @@ abstract class OriginLink {
         } else if (request.isDurable() && !answer.acknowledgesByFlow()) {
             failed(requiresFlowControl());
         } else {
-            connected(request, answer, status.identity());
+            connected(request, answer);
         }
     }
 
@@ -211,11 +229,10 @@ abstract class OriginLink {
     final void failed(ApiError reason) {
         error = reason;
         fails++;
-        disconnect();
-        connectSoon();
+        retry();
     }
 
-    private void connected(OriginRequest request, OriginAnswer answer, String identity) {
+    private void connected(OriginRequest request, OriginAnswer answer) {
         fails = 0;
         consumer = answer.consumer().getBytes(StandardCharsets.UTF_8);
         deliverySequence = 0;
@@ -225,13 +242,22 @@ abstract class OriginLink {
         heardNanos = now();
         heard = true;
         long before = originSequence;
-        ApiError refusal = connected(answer, identity);
+        long start = search.start(position());
+        ApiError refusal = connected(answer, status);
         if (refusal != null) {
             lag = answer.numPending();
             failed(refusal);
             return;
         }
         countGapAfter(before);
+        // A work queue of a server that knows no sourcing consumers removes what it delivers.
+        isReplaceable = !answer.acknowledgesByFlow() && request.config().sourcing();
+        startsMidway = receivedSequence > 0 && receivedSequence < start && start <= position();
+        if (startsMidway && answer.numPending() == 0 && !answer.acknowledgesByFlow()) {
+            search.stepBack();
+            connect();
+            return;
+        }
         byte[] own = consumer;
         deliveries =
                 context.host().subscribe(subject, null, context.host().withinShare(message -> received(own, message)));
@@ -283,7 +309,9 @@ abstract class OriginLink {
             delivered(message);
         } else {
             String reason = SizeNotice.reasonIn(message);
-            if (reason != null) {
+            if (reason != null && receivedSequence < position() && search.goesBehindPosition()) {
+                connect();
+            } else if (reason != null) {
                 ApiError tooLarge = JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.toError();
                 stands(new ApiError(tooLarge.code(), tooLarge.errCode(), reason));
                 retry();
@@ -300,7 +328,12 @@ abstract class OriginLink {
         }
         long pending = reply.pending();
         boolean isNext = reply.consumerSequence() == deliverySequence + 1 && reply.streamSequence() > receivedSequence;
-        if (!isNext || !take(message, reply)) {
+        boolean isCopied = isNext && has(message, reply);
+        if (isNext && deliverySequence == 0 && searchesOn(isCopied)) {
+            connect();
+            return;
+        }
+        if (!isNext || !(isCopied || take(message, reply))) {
             lag = pending + 1;
             retry();
             return;
@@ -309,10 +342,24 @@ abstract class OriginLink {
         receivedSequence = reply.streamSequence();
         receivedTimeNanos = reply.timeNanos();
         lag = Math.max(0, pending - 1);
-        caughtUpTo(pending);
-        if (obstacle != null) { // saves a GC write barrier
+        caughtUpTo(receivedSequence, pending);
+        if (obstacle != null && !isCopied) {
             obstacle = null;
         }
+    }
+
+    /** Whether the first delivery of a connection calls for another start. */
+    private boolean searchesOn(boolean isCopied) {
+        if (!isReplaceable) {
+            return false;
+        }
+        if (isCopied) {
+            return search.leavesOut(Math.min(reply.pending(), position() - reply.streamSequence()));
+        }
+        if (startsMidway) {
+            search.stepBack();
+        }
+        return startsMidway;
     }
 
     /** Reports in the stream's info, and once in the log, why the next message is not stored. */
@@ -334,8 +381,8 @@ abstract class OriginLink {
                 || reason.is(JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
     }
 
-    /** Receives the number of messages still pending at the origin. */
-    void caughtUpTo(long pending) {}
+    /** Receives the sequence of a delivery, and the number of messages still pending at the origin. */
+    void caughtUpTo(long sequence, long pending) {}
 
     private void control(Message message) {
         if (message.hasReply()) {
@@ -394,8 +441,9 @@ abstract class OriginLink {
         return (isMisdirected ? context.host().publisher() : context.host().requester()).publish(message);
     }
 
-    /** Reconnects, starting at the sequence after {@link #originSequence}. */
+    /** Reconnects, starting at the {@link #position}. */
     final void retry() {
+        search.reset();
         disconnect();
         connectSoon();
     }
@@ -455,7 +503,8 @@ abstract class OriginLink {
                 lastMissed);
     }
 
-    private @Nullable ApiError problem() {
+    @Nullable
+    ApiError problem() {
         if (stall.isLasting()) {
             return JetStreamError.SOURCE_CONSUMER_STALLED.toError();
         }

@@ -12,6 +12,7 @@ final class OriginStatus {
     private static final byte[] LAST_DELIVERY = ascii("Nats-Last-Consumer:");
     private static final byte[] STALLED = ascii("Nats-Consumer-Stalled:");
     private static final byte[] IDENTITY = ascii("Nats-Stream-Identity:");
+    private static final byte[] LAST_SEQUENCE = ascii("Nats-Last-Sequence:");
 
     private byte[] bytes = {};
     private int start;
@@ -50,6 +51,12 @@ final class OriginStatus {
     /** The identity of the origin stream; empty if it is absent. */
     String identity() {
         return new String(value(IDENTITY), StandardCharsets.US_ASCII);
+    }
+
+    /** The last sequence of the origin stream; -1 if it is absent, as from nats-server. */
+    long lastSequence() {
+        byte[] value = value(LAST_SEQUENCE);
+        return Digits.parse(value, 0, value.length);
     }
 
     private byte[] value(byte[] name) {

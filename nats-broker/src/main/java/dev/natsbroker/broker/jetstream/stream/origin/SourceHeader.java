@@ -26,6 +26,7 @@ record SourceHeader(String stream, long sequence, String index, String identity)
     private static final int OLD_FIELDS = 2;
     private static final int FIELDS = 4;
     private static final int IDENTITY = 5;
+    private static final int TIMES = 6;
     private static final String ACK_PREFIX = "$JS.ACK.";
 
     /** Parses a header value; null if it is malformed. */
@@ -46,6 +47,15 @@ record SourceHeader(String stream, long sequence, String index, String identity)
         return new SourceHeader(fields[0], sequence, index, fields.length > IDENTITY ? fields[IDENTITY] : "");
     }
 
+    /**
+     * The field behind the identity, which other servers ignore: {@link CopiedRanges} in a stored position, and the origin's timestamp in a message
+     * of a stream with many sources. Empty if there is none.
+     */
+    static String timesOf(String value) {
+        String[] fields = value.split(" ", -1);
+        return fields.length > TIMES ? fields[TIMES] : "";
+    }
+
     /** The oldest servers wrote the reply subject of the delivery. */
     private static @Nullable SourceHeader ofReply(String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
@@ -55,7 +65,7 @@ record SourceHeader(String stream, long sequence, String index, String identity)
                 : null;
     }
 
-    private static long number(String text) {
+    static long number(String text) {
         return Digits.parse(text.getBytes(StandardCharsets.UTF_8), 0, text.length());
     }
 

@@ -15,7 +15,6 @@ import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -23,11 +22,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sources the messages of another stream. They get this stream's sequences and timestamps, and a header with their origin, from which the link
- * resumes after a restart. Owned by the lane.
+ * Sources the messages of another stream. They get this stream's sequences and timestamps, and a header with their origin. If the origin's
+ * history has changed, the link goes on behind the messages that both share. Owned by the lane.
  */
 final class SourceLink extends OriginLink {
     private static final int API_LEVEL = 5;
+    private static final String RECREATED = "was recreated, resetting source state";
 
     private final Intake ingest;
     private final String index;
@@ -36,8 +36,16 @@ final class SourceLink extends OriginLink {
     private final boolean isNamedTwice;
     private final IncomingMessage incoming = new IncomingMessage();
     private final SourcePositions places;
+    private CopiedRanges copied = new CopiedRanges();
+
+    /** The identity of the origin to which the position belongs. */
     private String identity = "";
-    private boolean recreated;
+
+    /** That of the connected origin; null unless it differs, and has delivered nothing yet. */
+    private @Nullable String newIdentity;
+
+    /** Whether the link has begun at the origin's first message. */
+    private boolean hasLeftNothingOut;
 
     /** Whether the sequence is a known position even if it is 0. */
     private boolean knowsPlace;
@@ -65,16 +73,25 @@ final class SourceLink extends OriginLink {
     }
 
     /** Starts at the persisted position, if there is one. */
-    void restore(@Nullable SourceHeader kept) {
+    void restore(String line) {
+        SourceHeader kept = SourceHeader.parse(line);
         if (kept != null) {
             resume(kept);
+            copied = CopiedRanges.parse(SourceHeader.timesOf(line));
         }
         knowsPlace = kept != null || context.store().lastSequence() == 0;
     }
 
     /** The current position, if it is known. */
     Optional<String> place() {
-        return knowsPlace || originSequence > 0 ? Optional.of(headerOf(">", originSequence)) : Optional.empty();
+        return knowsPlace || originSequence > 0
+                ? Optional.of(headerOf(">", originSequence, copied.text()))
+                : Optional.empty();
+    }
+
+    /** False for the position of an older release or of nats-server, which the headers of the copies may be ahead of. */
+    boolean hasTimestamp() {
+        return !copied.isEmpty();
     }
 
     /** Resumes at the position in {@code stored}, which was reached before the restart. */
@@ -86,7 +103,6 @@ final class SourceLink extends OriginLink {
         }
         originSequence = stored.sequence();
         identity = stored.identity();
-        recreated = false;
     }
 
     /** The names of this source in the headers of old servers, which have no filter. */
@@ -101,24 +117,33 @@ final class SourceLink extends OriginLink {
     }
 
     @Override
-    OriginRequest request() {
+    long position() {
+        if (copied.areAcknowledged()) {
+            return 1; // the consumer goes on by itself; a new one, after a restore without it, could never step back
+        }
+        return hasTimestamp() ? copied.lastSequence() : originSequence;
+    }
+
+    @Override
+    OriginRequest request(long start, boolean withIdentity) {
         String deliver = OriginRequest.deliverSubject(source, "S", names);
         ConsumerConfigBuilder config =
                 OriginRequest.consumer(source, consumerName(), deliver, MirrorLink.metadata(context, "src"));
-        startAt(config.deliverPolicy(DeliverPolicy.ALL));
-        return new OriginRequest(source, config.build(), API_LEVEL, identity);
+        if (start > 0) {
+            config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(start);
+        } else {
+            startAsConfigured(config.deliverPolicy(DeliverPolicy.ALL));
+            hasLeftNothingOut = source.consumer() == null && config.build().deliverPolicy() == DeliverPolicy.ALL;
+        }
+        return new OriginRequest(source, config.build(), API_LEVEL, withIdentity ? identity : "");
     }
 
-    private void startAt(ConsumerConfigBuilder config) {
-        if (originSequence > 0) {
-            config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(originSequence + 1);
-            return;
-        }
+    private void startAsConfigured(ConsumerConfigBuilder config) {
         if (source.optStartSeq() != 0) {
             config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(source.optStartSeq());
             return;
         }
-        // Without a message that records the position, timestamps determine what must already have been sourced.
+        // Without any position, as when it is added to a stream, a source starts where nats-server's would.
         ReadableStore store = context.store();
         Instant last =
                 knowsPlace || store.lastTimeNanos() == 0 ? null : Instant.ofEpochSecond(0, store.lastTimeNanos());
@@ -133,74 +158,127 @@ final class SourceLink extends OriginLink {
 
     @Override
     @Nullable
-    ApiError connected(OriginAnswer answer, String newIdentity) {
-        boolean isOther = !newIdentity.isEmpty() && !identity.isEmpty() && !identity.equals(newIdentity);
-        if (recreated || isOther) {
-            context.services()
-                    .log()
-                    .write(
-                            ServerLog.Level.WARN,
-                            "JetStream source stream \"" + source.name() + "\" for stream '"
-                                    + context.host().account() + " > "
-                                    + context.config().name() + "' was recreated, resetting source state");
-            originSequence = 0;
+    ApiError connected(OriginAnswer answer, OriginStatus stated) {
+        String now = stated.identity();
+        boolean isOther = !now.isEmpty() && !identity.isEmpty() && !identity.equals(now);
+        if (isOther) {
+            originChanged();
         }
-        if (recreated || isOther || !knowsPlace) {
+        newIdentity = isOther && hasTimestamp() ? now : null;
+        if (newIdentity == null) {
+            identity = now.isEmpty() ? identity : now;
+            originSequence = Math.max(originSequence, answer.deliveredSequence());
+        }
+        if (!knowsPlace) {
+            knowsPlace = true;
             places.changed();
         }
-        identity = newIdentity.isEmpty() ? identity : newIdentity;
-        recreated = false;
-        knowsPlace = true;
-        originSequence = Math.max(originSequence, answer.deliveredSequence());
+        copied.connected(answer.acknowledgesByFlow());
         return null;
     }
 
+    /** A position without a timestamp cannot be found in another history. */
     @Override
-    void forgetOrigin() {
-        identity = "";
-        originSequence = 0;
-        recreated = true;
-        knowsPlace = true;
+    void originChanged() {
+        if (!hasTimestamp()) {
+            warn(RECREATED);
+            identity = "";
+            originSequence = 0;
+            knowsPlace = true;
+            places.changed();
+        }
+    }
+
+    private void warn(String what) {
+        context.services()
+                .log()
+                .warn("JetStream source stream \"" + source.name() + "\" for stream '"
+                        + context.host().account() + " > " + context.config().name() + "' " + what);
+    }
+
+    @Override
+    boolean has(Message message, DeliveryReply delivery) {
+        long sequence = delivery.streamSequence();
+        if (!hasTimestamp()) {
+            if (sequence == originSequence) {
+                advanceTo(sequence, delivery.timeNanos());
+            }
+            return sequence <= originSequence;
+        }
+        long before = copied.lastSequence();
+        if (!copied.has(sequence, delivery.timeNanos())) {
+            return false;
+        }
+        originSequence = Math.max(originSequence, sequence);
+        if (adoptIdentity() || copied.lastSequence() != before) {
+            places.changed();
+        }
+        return true;
+    }
+
+    /** Returns whether the identity has changed. */
+    private boolean adoptIdentity() {
+        if (newIdentity == null) {
+            return false;
+        }
+        identity = newIdentity;
+        newIdentity = null;
+        return true;
+    }
+
+    private void advanceTo(long sequence, long timeNanos) {
+        if (!hasTimestamp() && !hasLeftNothingOut && sequence > 1) {
+            copied.addAllUpTo(sequence - 1, timeNanos);
+        }
+        originSequence = sequence;
+        if (copied.add(sequence, timeNanos)) {
+            places.changed();
+        }
     }
 
     @Override
     boolean take(Message message, DeliveryReply delivery) {
         long sequence = delivery.streamSequence();
-        if (sequence <= originSequence) {
-            return true;
+        if (adoptIdentity()) {
+            warn(RECREATED);
+        } else if (sequence <= originSequence) {
+            warn("has lost messages, and uses their sequences again: going on at " + sequence + ", after "
+                    + originSequence);
         }
-        long copy = store(message, sequence);
+        long copy = store(message, sequence, delivery.timeNanos());
         if (copy == 0 && incoming.duplicateOf() == 0) {
             originSequence = sequence - 1; // this message has to be redelivered
             stands(ingest.rejection());
             return false;
         }
-        originSequence = sequence;
+        advanceTo(sequence, delivery.timeNanos());
         places.copied(copy);
         return true;
     }
 
     /** Returns the sequence of the copy, 0 if there is none. */
-    private long store(Message message, long sequence) {
+    private long store(Message message, long sequence, long timeNanos) {
         incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         NewMessage target = incoming.message();
         MirrorLink.stripHeaders(incoming);
         incoming.rewrite(incoming.edit()
                 .remove(PublishHeader.STREAM_SOURCE.guard())
-                .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence)));
+                .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence, timeNanos)));
         transforms.apply(target, context.services().random());
         ingest.transform(incoming);
         return ingest.publish(incoming);
     }
 
-    private String headerOf(NewMessage target, long sequence) {
+    private String headerOf(NewMessage target, long sequence, long timeNanos) {
         return headerOf(
                 new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8),
-                sequence);
+                sequence,
+                places.relyOnHeaders() ? Long.toString(timeNanos) : "");
     }
 
-    private String headerOf(String subject, long sequence) {
-        return header + sequence + range + subject + (identity.isEmpty() ? "" : ' ' + identity);
+    private String headerOf(String subject, long sequence, String times) {
+        String end = times.isEmpty() ? identity : identity + ' ' + times;
+        return header + sequence + range + subject + (end.isEmpty() ? "" : ' ' + end);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.jetstream.stream.origin;
 
-import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -16,23 +14,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Persists the source positions of a stream that can remove the last message of a source. Other streams recover them from message headers. A
- * position is a line in the format of such a header. Owned by the lane.
+ * Persists the source positions of a stream, with the copies that move them. A position is a line in the format of a {@link SourceHeader}. Owned by
+ * the lane.
  *
- * <p>All positions are logged together, so with <i>n</i> sources that is done for every <i>n</i>th message. The headers of the messages in between
- * stand in for it: the positions are logged with the removal of such a message, and a start reads the headers before anything expires.
+ * <p>All positions are logged together, so with a large number <i>n</i> of sources that is done for every <i>n</i>th message. The headers of the
+ * messages in between stand in for it: the positions are logged with the removal of such a message, and a start reads the headers before anything
+ * expires.
  */
 final class SourcePositions {
     /** Begins the line with {@link #savedSequence}, which older releases ignore. */
     private static final String SAVED = "@";
 
+    private static final int FEW_SOURCES = 16;
+
     private final StreamContext context;
     private final StreamStore store;
     private final Collection<SourceLink> links;
     private final Runnable saving = this::saveIfDue;
-
-    /** Whether a removal, a takeover or a migration has left positions that may be beyond the stored messages. */
-    private boolean isInherited;
 
     /** The sequence in this stream of the last copy. */
     private long copiedSequence;
@@ -49,15 +47,9 @@ final class SourcePositions {
         this.links = links;
     }
 
-    private boolean areKept() {
-        StreamConfig config = context.config();
-        return isInherited
-                || config.retention() != RetentionPolicy.LIMITS
-                || config.maxAgeNanos() > 0
-                || config.allowMsgTtl()
-                || config.maxMsgs() > 0
-                || config.maxBytes() > 0
-                || config.maxMsgsPerSubject() > 0;
+    /** Whether the header of a copy needs the origin's timestamp, which nats-server's lacks. */
+    boolean relyOnHeaders() {
+        return links.size() > FEW_SOURCES;
     }
 
     /** Adds to the logged positions what only the headers of the last copies have. */
@@ -79,12 +71,22 @@ final class SourcePositions {
             String header = sourceHeaderOf(sequence);
             SourceHeader place = SourceHeader.parse(header);
             if (place != null) {
-                lines.replace(place.index(), header);
+                lines.computeIfPresent(place.index(), (index, line) -> advanced(line, header, place.sequence()));
             }
         }
         if (end > saved) {
             log(lines.values());
         }
+    }
+
+    private static String advanced(String line, String header, long sequence) {
+        CopiedRanges copied = CopiedRanges.parse(SourceHeader.timesOf(line));
+        long timeNanos = SourceHeader.number(SourceHeader.timesOf(header));
+        if (copied.isEmpty() || timeNanos < 0) {
+            return header;
+        }
+        copied.add(sequence, timeNanos);
+        return header.substring(0, header.lastIndexOf(' ') + 1) + copied.text();
     }
 
     private String sourceHeaderOf(long sequence) {
@@ -99,36 +101,48 @@ final class SourcePositions {
 
     /** Restores the persisted positions of new links. */
     void restore(List<SourceLink> added) {
-        Map<String, SourceHeader> kept = new HashMap<>();
-        for (String line : StreamNote.of(store).sources().lines().toList()) {
+        Map<String, String> kept = byIndex(StreamNote.of(store).sources());
+        added.forEach(link -> link.restore(kept.getOrDefault(link.index(), "")));
+    }
+
+    private static Map<String, String> byIndex(String text) {
+        Map<String, String> lines = new HashMap<>();
+        for (String line : text.lines().toList()) {
             SourceHeader place = SourceHeader.parse(line);
             if (place != null) {
-                kept.put(place.index(), place);
+                lines.put(place.index(), line);
             }
         }
-        isInherited |= !kept.isEmpty();
-        added.forEach(link -> link.restore(kept.get(link.index())));
+        return lines;
+    }
+
+    /** Logs the positions of a backup. A source that has none there goes on behind its last copy, or else starts again. */
+    void takeFromBackup(String text) {
+        Map<String, String> kept = byIndex(text);
+        copiedSequence = store.lastSequence();
+        log(context.config().sources().stream()
+                .map(source -> kept.getOrDefault(SourceHeader.indexOf(source), MigratedSources.position(source, 0)))
+                .toList());
     }
 
     /** Called when a link has taken a message, which has {@code sequence} here; 0 for a duplicate. */
     void copied(long sequence) {
         copiedSequence = Math.max(copiedSequence, sequence);
-        if (sequence - savedSequence >= links.size() || sequence == 0 || !store.has(sequence)) {
+        if (!relyOnHeaders() || sequence - savedSequence >= links.size() || sequence == 0 || !store.has(sequence)) {
             changed();
         }
     }
 
     /** Called when messages up to {@code sequence} were removed. */
     void removed(long sequence) {
-        if (!links.isEmpty() && (!isInherited || Math.min(sequence, copiedSequence) > savedSequence)) {
-            isInherited = true;
+        if (!links.isEmpty() && Math.min(sequence, copiedSequence) > savedSequence) {
             changed();
         }
     }
 
     /** Has the positions logged with the current changes, so that a crash keeps both or neither. */
     void changed() {
-        if (!isDue && areKept()) {
+        if (!isDue) {
             isDue = true;
             context.services().commits().logInSameBlock(saving);
         }
@@ -143,13 +157,12 @@ final class SourcePositions {
     /** Logs the positions, if they have changed. */
     void save() {
         isDue = false;
-        log(
-                areKept()
-                        ? links.stream()
-                                .map(SourceLink::place)
-                                .flatMap(Optional::stream)
-                                .toList()
-                        : List.of());
+        log(lines());
+    }
+
+    /** The positions as they are now. */
+    List<String> lines() {
+        return links.stream().map(SourceLink::place).flatMap(Optional::stream).toList();
     }
 
     private void log(Collection<String> lines) {

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,6 +52,20 @@ public final class StreamOrigins {
         places.recover();
     }
 
+    /** What a backup needs beside the messages, for the restored stream to go on where this one is; empty without origins. */
+    public String positions() {
+        return sources.isEmpty() ? StreamNote.of(context.store()).sources() : String.join("\n", places.lines());
+    }
+
+    /** Takes the {@link #positions} of a backup, which a client has sent. Called after its messages, and before the start. */
+    public void restore(String positions) {
+        if (context.config().mirror() == null) {
+            places.takeFromBackup(positions);
+        } else {
+            new MirroredOrigin(context.store(), positions).save();
+        }
+    }
+
     /** Called when messages up to {@code sequence} were removed. */
     public void removed(long sequence) {
         places.removed(sequence);
@@ -92,8 +107,12 @@ public final class StreamOrigins {
         if (!added.isEmpty()) {
             places.restore(added);
             places.changed();
-            SourceScan scan =
-                    new SourceScan(context, added, () -> added.forEach(link -> starts.add(link::connectSoon)));
+            List<SourceLink> unsure =
+                    added.stream().filter(link -> !link.hasTimestamp()).toList();
+            SourceScan scan = new SourceScan(context, unsure, () -> {
+                places.changed();
+                added.forEach(link -> starts.add(link::connectSoon));
+            });
             scans.add(scan);
             scan.start();
         }
@@ -120,6 +139,9 @@ public final class StreamOrigins {
     }
 
     private void updateSources(List<StreamSource> configured) {
+        if (!sources.isEmpty()) {
+            places.save(); // a link that is replaced goes on from there
+        }
         Set<String> kept = new HashSet<>();
         for (StreamSource source : configured) {
             SourceLink link = sources.get(SourceHeader.indexOf(source));

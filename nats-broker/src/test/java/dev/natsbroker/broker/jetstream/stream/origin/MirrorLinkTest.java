@@ -86,7 +86,7 @@ class MirrorLinkTest {
 
         assertThat(fixture.store().lastSequence()).isEqualTo(1);
         assertThat(fixture.request(Duration.ofMillis(2_200)).payload())
-                .contains("\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":2");
+                .contains("\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":1");
     }
 
     @Test
@@ -142,7 +142,7 @@ class MirrorLinkTest {
 
         fixture.heartbeat("Nats-Last-Consumer: 2");
 
-        assertThat(fixture.request(Duration.ofMillis(200)).payload()).contains("\"opt_start_seq\":2");
+        assertThat(fixture.request(Duration.ofMillis(200)).payload()).contains("\"opt_start_seq\":1");
     }
 
     @Test
@@ -202,7 +202,7 @@ class MirrorLinkTest {
 
         fixture.restart();
 
-        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":6");
+        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":5");
     }
 
     @Test
@@ -326,6 +326,41 @@ class MirrorLinkTest {
         assertThat(fixture.store().messages()).isEqualTo(1);
     }
 
+    @Test
+    void shouldGoOnIfTheOriginsClockWasSetBackBetweenRemovedCopies() {
+        fixture.accept(fixture.request(), 0, "");
+        Runnable future = () -> fixture.lane()
+                .deliver(
+                        fixture.deliverSubject(),
+                        "o.a",
+                        "$JS.ACK.O." + fixture.consumer() + ".1.1.1.9000.1",
+                        "",
+                        "one");
+        future.run();
+        fixture.deliver(2, 2, 0, "o.a", "two");
+        fixture.lane().run(() -> fixture.store().remove(1, false));
+        fixture.restart();
+        fixture.accept(fixture.request(), 0, "");
+
+        future.run();
+        fixture.deliver(3, 2, 0, "o.a", "three");
+
+        assertThat(fixture.stored(3)).contains("|three|");
+    }
+
+    @Test
+    void shouldReportAnOriginThatEndsEarlierUntilThatHasCaughtUp() {
+        fixture.accept(fixture.request(), 0, "id");
+        fixture.deliver(1, 1, 0, "o.a", "one");
+        fixture.restart();
+
+        fixture.accept(fixture.request(), 0, "id\r\nNats-Last-Sequence: 0");
+        assertThat(Objects.requireNonNull(info().error()).description()).contains("ends before the mirror");
+
+        fixture.deliver(1, 1, 0, "o.a", "one");
+        assertThat(info().error()).isNull();
+    }
+
     private void replaceOriginAfterTwoMessages() {
         fixture.accept(fixture.request(), 0, "old");
         fixture.deliver(1, 1, 1, "o.a", "one");
@@ -350,7 +385,7 @@ class MirrorLinkTest {
 
         Received resume = fixture.request();
         assertThat(resume.headers()).contains("Nats-Stream-Identity: new");
-        assertThat(resume.payload()).contains("\"opt_start_seq\":4");
+        assertThat(resume.payload()).contains("\"opt_start_seq\":3");
     }
 
     @Test

@@ -75,7 +75,7 @@ class SourceLinkTest {
         fixture.restart();
         Received request = fixture.request();
 
-        assertThat(request.payload()).contains("\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":8");
+        assertThat(request.payload()).contains("\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":7");
         assertThat(request.headers()).contains("Nats-Stream-Identity: id\r\n");
         assertThat(info().seq()).isEqualTo(7);
     }
@@ -88,7 +88,7 @@ class SourceLinkTest {
 
         fixture.restart();
 
-        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":8");
+        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":7");
     }
 
     @Test
@@ -113,7 +113,7 @@ class SourceLinkTest {
 
         assertThat(fixture.stored(1)).startsWith("s.a|NATS/1.0 Nats-Stream-Source: O 1 o.* s.{{wildcard(1)}} o.a  |x|");
         fixture.restart();
-        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":2");
+        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":1");
     }
 
     @Test
@@ -126,7 +126,7 @@ class SourceLinkTest {
         fixture.deliver(2, 2, 1, "o.a", "y");
 
         assertThat(fixture.store().messages()).isEqualTo(1);
-        assertThat(fixture.request(Duration.ofMillis(2_200)).payload()).contains("\"opt_start_seq\":2");
+        assertThat(fixture.request(Duration.ofMillis(2_200)).payload()).contains("\"opt_start_seq\":1");
     }
 
     @Test
@@ -154,6 +154,56 @@ class SourceLinkTest {
 
         assertThat(request.payload()).contains("\"deliver_policy\":\"all\"");
         assertThat(fixture.stored(2)).contains("O 1 > > o.a new  |first|");
+    }
+
+    @Test
+    void shouldNotReadAllOfALongOriginThatWasRestored() {
+        fixture.accept(fixture.request(), 0, "old");
+        fixture.deliver(1, 1, 1, "o.a", "first");
+        fixture.deliver(9_000, 2, 0, "o.a", "last");
+        fixture.restart();
+        fixture.reject(fixture.request(), 400, 10225, "consumer's stream identity does not match: new");
+        fixture.accept(fixture.request(Duration.ofMillis(2_200)), 0, "new");
+
+        fixture.deliver(1, 1, 8_999, "o.a", "first");
+
+        assertThat(fixture.request(Duration.ZERO).payload()).contains("\"opt_start_seq\":8984");
+        assertThat(fixture.store().messages()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldLearnTheTimestampOfAPositionThatAnOlderReleaseHasLeft() {
+        fixture.accept(fixture.request(), 0, "old");
+        fixture.deliver(7, 1, 0, "o.a", "x");
+        fixture.lane().run(() -> fixture.stream().stop(false));
+        fixture.lane().run(() -> fixture.store().note(new byte[0]));
+        fixture.restart();
+        fixture.accept(fixture.request(), 6, 1, "old");
+        fixture.deliver(7, 1, 0, "o.a", "x");
+        fixture.restart();
+
+        fixture.reject(fixture.request(), 400, 10225, "consumer's stream identity does not match: new");
+        fixture.accept(fixture.request(Duration.ofMillis(2_200)), 0, "new");
+        fixture.deliver(6, 1, 2, "o.a", "w");
+        fixture.deliver(7, 2, 1, "o.a", "x");
+        fixture.deliver(8, 3, 0, "o.a", "y");
+
+        assertThat(fixture.stored(2)).contains("|y|");
+    }
+
+    /** The work queue of such a server has removed the message by then. */
+    @Test
+    void shouldKeepTheFirstDeliveryOfAnOlderServer() {
+        fixture.accept(fixture.request(), 0, "");
+        fixture.deliver(7, 1, 0, "o.a", "x");
+        fixture.restart();
+        fixture.reject(fixture.request(), 412, 10185, "level");
+        fixture.reject(fixture.request(Duration.ZERO), 412, 10185, "level");
+        fixture.accept(fixture.request(Duration.ZERO), 6, 1, "");
+
+        fixture.deliver(9, 1, 0, "o.a", "y");
+
+        assertThat(fixture.stored(2)).contains("|y|");
     }
 
     @Test
