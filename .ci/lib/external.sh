@@ -14,7 +14,7 @@ declare -A modules_of_suite=(
 suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
 external=(scripts site alerts "${suites[@]}" newest-jdk newest-postgres archives launcher sample-script javascript-client status-page browser console chart image faults
-  crlf locale arm windows gradle released-tests release)
+  crlf locale arm windows gradle rollback released-tests release)
 # shellcheck disable=SC2034 # for the scripts that include this
 all=(quick analysis full "${external[@]}")
 
@@ -73,6 +73,7 @@ inputs_of() {
     newest-jdk) tested="$server nats-autoconfigure nats-broker" ;;
     newest-postgres) tested=nats-spring-debezium ;;
     locale) tested=nats-broker ;;
+    rollback) tested=nats-broker used=$server ;;
     windows) tested="$server nats-broker nats-broker-test" ;;
     javascript-client | browser) tested=$server ;;
     archives | launcher | status-page | arm) used=$server ;;

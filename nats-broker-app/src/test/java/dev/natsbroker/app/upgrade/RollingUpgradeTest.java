@@ -30,13 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The servers of a cluster are replaced one by one with this version, while clients publish and consume. */
+/** The servers of a cluster are replaced one by one with this version, rolled back, and upgraded again, while clients publish and consume. */
 @Tag("full")
 @Tag("upgrade")
 class RollingUpgradeTest {
     private static final int SERVERS = 3;
     private static final int PUBLISHERS = 2;
     private static final int BATCH = 200;
+    private static final List<String> COPIES = List.of("MIRROR", "LATEST");
     private static final String PULL = "{\"batch\":1,\"expires\":1000000000}";
     /** How many messages are published and consumed in each state of the cluster, at least. */
     private static final int MESSAGES_PER_STEP = 50;
@@ -77,7 +78,13 @@ class RollingUpgradeTest {
             if (i == SERVERS - 1) {
                 startRedrive();
             }
-            replace(i);
+            replace(i, ClusterServer.current(), false);
+        }
+        for (List<String> version : List.of(release, ClusterServer.current())) {
+            for (int i = SERVERS - 1; i >= 0; i--) {
+                replace(i, version, i == 1);
+                leadCopies(i);
+            }
         }
         loaded = false;
         for (Future<?> client : load) {
@@ -87,6 +94,9 @@ class RollingUpgradeTest {
         // then
         try (RetryingClient client = new RetryingClient(servers, 0)) {
             assertThatAllJobsAreRedriven(client);
+            for (String copy : COPIES) {
+                awaitState(client, copy, "last_seq", acknowledged.size());
+            }
             consumeRest(client);
             assertThat(consumed).isEqualTo(acknowledged.keySet());
             for (int i = 0; i < SERVERS; i++) {
@@ -96,15 +106,28 @@ class RollingUpgradeTest {
         }
     }
 
-    private void replace(int index) throws Exception {
+    /** So each version goes on at positions that the other one has stored. */
+    private void leadCopies(int index) throws Exception {
+        try (RetryingClient client = new RetryingClient(servers, index)) {
+            for (String copy : COPIES) {
+                makeLeader(client, copy, "S" + index);
+            }
+        }
+    }
+
+    private void replace(int index, List<String> version, boolean isKilled) throws Exception {
         ClusterServer old = servers.get(index);
-        old.stop();
+        if (isKilled) {
+            old.close();
+        } else {
+            old.stop();
+        }
         assertThatItUnderstoodTheOthers(old);
         // While the second server is down, the majority is one server of each version.
         awaitProgress();
         List<ClusterServer> others =
                 servers.stream().filter(server -> server != old).toList();
-        ClusterServer upgraded = new ClusterServer(ClusterServer.current(), folder, "S" + index, others);
+        ClusterServer upgraded = new ClusterServer(version, folder, "S" + index, others);
         servers.set(index, upgraded);
         awaitHealthy();
         awaitProgress();
@@ -133,6 +156,10 @@ class RollingUpgradeTest {
         try (RetryingClient client = new RetryingClient(servers, 0)) {
             client.api("STREAM.CREATE.ORDERS", """
                     {"name":"ORDERS","subjects":["orders"],"num_replicas":3,"duplicate_window":3600000000000}""");
+            client.api("STREAM.CREATE.MIRROR", """
+                    {"name":"MIRROR","mirror":{"name":"ORDERS"},"num_replicas":3}""");
+            client.api("STREAM.CREATE.LATEST", """
+                    {"name":"LATEST","sources":[{"name":"ORDERS"}],"num_replicas":3,"max_msgs":1,"duplicate_window":100000000}""");
             client.api("CONSUMER.CREATE.ORDERS.worker", """
                     {"stream_name":"ORDERS","config":{"durable_name":"worker","ack_policy":"explicit","ack_wait":2000000000}}""");
         }

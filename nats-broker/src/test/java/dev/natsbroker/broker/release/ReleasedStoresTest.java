@@ -1,20 +1,15 @@
 package dev.natsbroker.broker.release;
 
+import static dev.natsbroker.broker.release.RecordedWork.isAtLeast;
 import static dev.natsbroker.broker.release.StoreContents.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
-import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
-import io.nats.client.Connection;
-import io.nats.client.Message;
-import io.nats.client.Subscription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,36 +86,7 @@ class ReleasedStoresTest {
         List<String> changed;
         try (StoreContents client = start(release, kind)) {
             assertThat(client.describe()).isEqualTo(Files.readAllLines(folder.resolve(StoreRecorder.CONTENTS)));
-            assertThatWorkContinues(client);
-            if (!release.equals("0.2.0")) {
-                new RecordedDeadLetters(client).assertThatWorkContinues(release);
-                new RecordedSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
-            }
-            if (isAtLeast("0.4.0", release)) {
-                new RecordedRedrives(client).assertThatWorkContinues();
-                new RecordedSources(client).assertThatWorkContinues();
-                new RecordedUserSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
-            }
-            if (isAtLeast("0.5.0", release)) {
-                new RecordedBlobs(client, kind).assertThatWorkContinues();
-                new RecordedProducers(client).assertThatWorkContinues();
-                new RecordedMisses(client).assertThatWorkContinues();
-            }
-            if (isAtLeast("0.6.0", release)) {
-                new RecordedMirrors(client).assertThatWorkContinues();
-                if (!kind.isEncrypted()) {
-                    new RecordedSparseIndex(client).assertThatWorkContinues();
-                }
-                if (RecordedLostSubject.isIn(kind)) {
-                    new RecordedLostSubject(client).assertThatWorkContinues();
-                }
-            }
-            if (kind.isTakenOver()) {
-                new RecordedTakeover(client).assertThatWorkContinues(folder.resolve("S1"));
-            }
-            if (kind.hasIndexesOnDisk()) {
-                new RecordedIndexes(client).assertThatWorkContinues(folder);
-            }
+            new RecordedWork(client, servers.get(0).mqttPort(), folder).assertThatItContinues(release, kind);
             changed = client.describe();
         }
         errors.removeIf(line -> line.contains(RecordedUserSessions.EXPECTED_ERROR));
@@ -130,28 +96,6 @@ class ReleasedStoresTest {
 
         try (StoreContents client = start(release, kind)) {
             assertThat(client.describe()).isEqualTo(changed);
-        }
-    }
-
-    private static boolean isAtLeast(String first, String release) {
-        return Releases.since(first).contains(release);
-    }
-
-    private static void assertThatWorkContinues(StoreContents client) throws Exception {
-        Connection connection = client.connection();
-        byte[] stored = connection.request("orders.1", new byte[1], Await.LIMIT).getData();
-        assertThat(GoJson.tree(stored).path("seq").asLong()).isEqualTo(41);
-
-        // A rejected message comes again only if it was pending.
-        for (long sequence : List.of(3L, 8L, 13L, 18L)) {
-            client.acknowledge("ORDERS.all", sequence, sequence - 1, "-NAK");
-        }
-        Subscription inbox = connection.subscribe(connection.createInbox());
-        connection.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.all", inbox.getSubject(), "5".getBytes(UTF_8));
-        for (long sequence : List.of(3L, 8L, 13L, 18L, 21L)) {
-            Message message = inbox.nextMessage(Await.LIMIT);
-            assertThat(message.getData()).asString(UTF_8).isEqualTo("order " + sequence);
-            message.ackSync(Await.LIMIT);
         }
     }
 

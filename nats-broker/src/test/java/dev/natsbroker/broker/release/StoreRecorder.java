@@ -43,7 +43,7 @@ final class StoreRecorder implements AutoCloseable {
     private final Path stores = folder.resolve("stores");
     private final List<Process> servers = new ArrayList<>();
 
-    private StoreRecorder(Path launcher, StoreKind kind) throws IOException {
+    StoreRecorder(Path launcher, StoreKind kind) throws IOException {
         this.launcher = launcher;
         this.kind = kind;
         this.count = kind.servers();
@@ -53,12 +53,18 @@ final class StoreRecorder implements AutoCloseable {
         Files.createDirectories(Path.of(arguments[1]));
         for (StoreKind kind : StoreKind.recorded()) {
             try (StoreRecorder recorder = new StoreRecorder(Path.of(arguments[0]), kind)) {
-                recorder.record(Path.of(arguments[1], kind.fileName()));
+                recorder.write();
+                recorder.zip(Path.of(arguments[1], kind.fileName()));
             }
         }
     }
 
-    private void record(Path target) throws Exception {
+    /** The folder with the store of each server. */
+    Path stores() {
+        return stores;
+    }
+
+    void write() throws Exception {
         if (kind.isTakenOver()) {
             try (StoreContents client = start(Path.of(System.getProperty("test.nats-server")))) {
                 new RecordedTakeover(client).writeWithNatsServer();
@@ -87,7 +93,6 @@ final class StoreRecorder implements AutoCloseable {
         }
         stop(kind.isKilled());
         RecordedBlobs.assertThatEachServerHasBlobFiles(stores, kind);
-        zip(target);
     }
 
     private void create(StoreContents client) throws Exception {
@@ -127,7 +132,7 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedProducers(client).write(half);
         new RecordedMisses(client).write(half);
         new RecordedMirrors(client).write(half);
-        int mqttPort = URI.create(listening("S1", "MQTT clients")).getPort();
+        int mqttPort = mqttPort();
         new RecordedSessions(mqttPort).write(half);
         new RecordedUserSessions(mqttPort).write(half);
         if (kind.isTakenOver()) {
@@ -173,7 +178,7 @@ final class StoreRecorder implements AutoCloseable {
         }
     }
 
-    private StoreContents start(Path program) throws Exception {
+    StoreContents start(Path program) throws Exception {
         List<String> routes = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String name = "S" + i;
@@ -195,6 +200,10 @@ final class StoreRecorder implements AutoCloseable {
         return StoreContents.at(listening("S1", "client connections"));
     }
 
+    int mqttPort() throws Exception {
+        return URI.create(listening("S1", "MQTT clients")).getPort();
+    }
+
     private String listening(String server, String what) throws Exception {
         return eventually(() -> {
             String log = Files.readString(folder.resolve(server + ".log"));
@@ -207,7 +216,7 @@ final class StoreRecorder implements AutoCloseable {
         });
     }
 
-    private void stop(boolean kill) {
+    void stop(boolean kill) {
         servers.forEach(kill ? Process::destroyForcibly : Process::destroy);
         servers.forEach(server -> server.onExit().join());
         servers.clear();
