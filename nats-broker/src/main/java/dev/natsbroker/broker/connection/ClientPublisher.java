@@ -118,6 +118,9 @@ final class ClientPublisher {
         if (goesOn && !isAllowed(message, trace)) {
             return;
         }
+        if (goesOn && forwardsStampToStream(message)) {
+            OwnedInboxes.cancelStamp(message);
+        }
         if (goesOn && (login.permissions() != null || matchCache.account().verifiesSenders())) {
             routeWithSender(message, matchCache, trace);
         } else {
@@ -196,12 +199,10 @@ final class ClientPublisher {
     private boolean mayNameReply(Message message) {
         Permissions permissions = login.permissions();
         return !ReservedSubjects.isReservedReply(message.buffer(), message.replyOffset(), message.replyLength())
-                && !imitatesProducer(message)
                 && (permissions == null || IndirectPublishing.allowsReply(permissions, login.account(), message));
     }
 
-    /** A subscriber may still forward a producer's message, with its reply subject, to other subscribers. */
-    private boolean imitatesProducer(Message message) {
+    private boolean forwardsStampToStream(Message message) {
         return subscriptions.inboxes().isForeign(message)
                 && login.account()
                         .captured()

@@ -25,6 +25,13 @@ final class OwnedInboxes {
     private static final int SECRET_LENGTH = 32;
     private static final int DIGEST_LENGTH = 18;
     private static final int STAMP_LENGTH = 33;
+    private static final byte[] STAMP = ReservedSubjects.ascii("$SEQ");
+    private static final byte[] FORWARDED = ReservedSubjects.ascii("$FWD");
+    private static final int FLAGS_AT = 23;
+
+    /** The digits of base64url that have the flag OPEN. */
+    private static final String OPEN_FLAGS = "BDFHJLNPRTVXZbdfhjlnprtvxz13579_";
+
     private static final int COUNT_MAX = 64;
 
     private final byte[][] tokens;
@@ -56,6 +63,19 @@ final class OwnedInboxes {
                     .substring(0, DIGEST_LENGTH);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every JVM has SHA-256", e);
+        }
+    }
+
+    /**
+     * Makes a {@linkplain #isForeign foreign} stamp an ordinary token, so that the message takes no number of the producer, and its acknowledgement is
+     * not taken for the original's. A first message keeps its stamp: it may reach a stream only by being forwarded, and awaits that stream's answer.
+     */
+    static void cancelStamp(Message message) {
+        byte[] bytes = message.buffer();
+        int at = message.replyOffset() + message.replyLength() - STAMP_LENGTH;
+        if (ReservedSubjects.startsWith(bytes, at, STAMP_LENGTH, STAMP)
+                && OPEN_FLAGS.indexOf(bytes[at + FLAGS_AT]) < 0) {
+            System.arraycopy(FORWARDED, 0, bytes, at, FORWARDED.length);
         }
     }
 

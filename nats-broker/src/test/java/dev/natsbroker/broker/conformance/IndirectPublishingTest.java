@@ -710,21 +710,6 @@ class IndirectPublishingTest {
         assertThat(owner.state("TEAM").path("messages").asInt()).isOne();
     }
 
-    @Test
-    void shouldLetOnlyItsOwnerStampWithAnInbox() {
-        String inbox = "_INBOX.$OWNPrG9Q5lH63YpmOVmzM";
-        String publish = "PUB TEAM.x " + inbox + ".$SEQproducerAAAAAAABAAABAAAAAAAAA 0\r\n\r\n";
-        int acks = team.listen(inbox + ".*");
-        try (RawClient other = wire("owner")) {
-            other.send("SUB " + inbox + ".$PROOF" + "f".repeat(32) + " 1\r\n" + publish);
-            assertThat(other.readLine()).contains("Permissions Violation for Publish with Reply");
-        }
-
-        team.raw("SUB " + inbox + ".$PROOF0123456789abcdef0123456789abcdef 99\r\n" + publish);
-
-        assertThat(team.next(acks).payload()).contains("\"seq\":1", "\"ordered\":true");
-    }
-
     private RawClient wire(String user) {
         RawClient client = RawClient.dial(server.port());
         client.readLine();

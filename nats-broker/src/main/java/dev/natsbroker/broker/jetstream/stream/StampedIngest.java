@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.Producer;
 import dev.natsbroker.broker.jetstream.store.ProducerKey;
 import dev.natsbroker.broker.jetstream.store.ProducerTable;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
@@ -12,6 +14,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.Stamp;
+import dev.natsbroker.broker.subject.Subjects;
 
 /**
  * Stores each number of a producer at most once, and in order. The rules are in docs/producers.md. Owned by the lane; nothing is allocated for
@@ -27,6 +30,7 @@ final class StampedIngest {
 
     private static final byte[] NO_ID = {};
 
+    private final StreamContext context;
     private final WritableStore store;
     private final ProducerTable table;
     private final ProducerKeys keys;
@@ -43,6 +47,7 @@ final class StampedIngest {
             PublishChecks checks,
             MessageIds ids,
             StreamCommit commit) {
+        this.context = context;
         this.store = context.store();
         this.table = context.store().producers();
         this.keys = keys;
@@ -65,6 +70,9 @@ final class StampedIngest {
         if (producer == null) {
             return publishUnknown(key, waitsForNoOther, message);
         }
+        if (stamp.isOpen() && isForwarded(producer, message)) {
+            return false;
+        }
         long last = table.lastOf(producer);
         if (stamp.number() <= last) {
             answerAgain(producer, key, message);
@@ -74,6 +82,20 @@ final class StampedIngest {
             commit.refused(GAP, message);
         }
         return true;
+    }
+
+    /** A first message keeps its stamp when a subscriber forwards it. Without its id, or on another subject, it is no repeat. */
+    private boolean isForwarded(Producer producer, IncomingMessage message) {
+        boolean hasLostId = stamp.hasFallbackId() && !message.headers().has(PublishHeader.MSG_ID);
+        long sequence = table.sequenceOf(producer, stamp.number());
+        StoredMessage stored = new StoredMessage();
+        if (sequence == 0 || context.config().subjectTransform() != null || !store.readSubject(sequence, stored)) {
+            return hasLostId && !stamp.isRepeat();
+        }
+        NewMessage now = message.message();
+        return stored.subjectLength() != now.subjectLength
+                || !Subjects.equal(
+                        stored.buffer(), stored.subjectOffset(), now.subject, now.subjectOffset, now.subjectLength);
     }
 
     private boolean publishUnknown(ProducerKey key, boolean waitsForNoOther, IncomingMessage message) {
