@@ -497,6 +497,7 @@ public final class Consumer implements StreamListener {
         extensions.rewind(from, sequence == 0);
         context.misses.deliveredAgainFrom(from);
         state.start(from, 0);
+        context.withheldLimit.forgetSent();
         redelivery.reset();
         push.reset();
         extensions.configured();

@@ -45,6 +45,7 @@ final class ConsumerContext {
     final ProgressTracker progress;
     final Misses misses;
     final WithheldMessages withheld = new WithheldMessages();
+    final WithheldLimit withheldLimit;
     final ConsumerHeap heap;
 
     /** Whether the stream reports each matching message that it stores, and no others. */
@@ -80,6 +81,7 @@ final class ConsumerContext {
         this.nuid = new Nuid(random);
         this.progress = new ProgressTracker(clock, state);
         this.misses = new Misses(this);
+        this.withheldLimit = new WithheldLimit(this);
         this.heap = new ConsumerHeap(this);
         this.config = config;
         this.maxAckPending = ParallelKeys.maxAckPendingOf(config);
@@ -96,6 +98,7 @@ final class ConsumerContext {
         config = newConfig;
         maxAckPending = ParallelKeys.maxAckPendingOf(newConfig);
         if (!sameFilter) {
+            withheldLimit.forgetSent();
             filter = stream.filters().filterOf(newConfig.filters());
         }
         return !sameFilter;

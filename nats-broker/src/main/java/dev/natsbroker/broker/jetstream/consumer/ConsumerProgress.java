@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param oldestDeliveries how often the oldest message that awaits its ack, and no retry, was delivered; 0 without one
  * @param exhausted how many messages have used all their deliveries, and are still in the stream
  * @param drops what the limits of an MQTT session have dropped; null if nothing
+ * @param withholding for how long it has stood because its readers are denied its messages; null if it does not
  */
 public record ConsumerProgress(
         Duration withoutClient,
@@ -24,7 +25,8 @@ public record ConsumerProgress(
         Retries retries,
         Runs runs,
         Failures failures,
-        @Nullable Drops drops) {
+        @Nullable Drops drops,
+        @Nullable Duration withholding) {
 
     /**
      * The retries that clients have asked for by a NAK with a delay.

@@ -37,9 +37,6 @@ final class Delivery {
     /** For the pull requests of an MQTT shared subscription. Its {@code max_ack_pending} is that of one member, who could use it up. */
     private static final int SHARED_PENDING_MAX = 100_000;
 
-    /** Takes the place of {@code max_ack_pending} for the withheld messages of a consumer without acks. */
-    private static final int UNACKED_WITHHELD_MAX = 1_000;
-
     private final ConsumerContext context;
     private final ConsumerExtensions extensions;
     private final ConsumerState state;
@@ -171,7 +168,7 @@ final class Delivery {
             }
             reader = peekWithheld(isPush, true);
             if (reader == null) {
-                return end;
+                return end == End.STALLED && denied.makeRoom(isPush, nowNanos) ? null : end;
             }
         }
         return reader instanceof PullRequest request ? pull(request, prepare()) : push();
@@ -179,7 +176,7 @@ final class Delivery {
 
     private long pendingMax(boolean isPush) {
         if (!context.isAcked()) {
-            return UNACKED_WITHHELD_MAX;
+            return WithheldLimit.WITHOUT_ACKS;
         }
         return !isPush && context.config().isPush() ? SHARED_PENDING_MAX : context.maxAckPending();
     }
@@ -301,6 +298,7 @@ final class Delivery {
             return false;
         }
         withhold();
+        context.withheld.markWanted(message.sequence());
         denied.pause();
         return true;
     }
@@ -345,7 +343,6 @@ final class Delivery {
                 return null;
             }
             push.stalledOnPending();
-            denied.stalled(maxAckPending, nowNanos);
             return End.STALLED;
         }
         if (order != null) {
@@ -459,6 +456,7 @@ final class Delivery {
                 context.withheld.sent(message.sequence(), state.deliveredConsumer());
             }
         } else {
+            context.withheldLimit.sent(message.sequence());
             // Without an entry, the message would take the ack floor past withheld ones.
             state.deliver(message.sequence(), epochNanos, context.isAcked() || pending.pendingCount() > 0);
             entry = pending.find(message.sequence());

@@ -104,7 +104,11 @@ final class DeniedMessages {
         }
         String subject = DeadLetter.subjectOf(message);
         withhold(delivery.streamSequence, subject);
-        Reader reader = readerAt(DenialNotice.inboxOf(notice));
+        byte[] inbox = DenialNotice.inboxOf(notice);
+        if (inbox.length == 0) { // it was only too large
+            context.withheld.markWanted(delivery.streamSequence);
+        }
+        Reader reader = readerAt(inbox);
         if (reader == null) {
             pause();
         } else {
@@ -131,12 +135,26 @@ final class DeniedMessages {
         return pending.awaitsAck(entry) && pending.deliveries(entry) == delivery.deliveries;
     }
 
-    /** The consumer has reached {@code max_ack_pending}. */
-    void stalled(long maxAckPending, long nowNanos) {
-        if (context.withheld.waitingCount() >= maxAckPending && nowNanos - nextStallReportNanos >= 0) {
+    /** The consumer has stalled, and no reader takes a withheld message. Returns whether it has skipped those. */
+    boolean makeRoom(boolean isPush, long nowNanos) {
+        if (!context.withheldLimit.isReached()) {
+            return false;
+        }
+        boolean areAllDenied = isPush
+                ? push.reader().deniedSubject != null
+                : requests.waiting().stream().allMatch(request -> request.deniedSubject != null);
+        if (areAllDenied && context.withheldLimit.trySkip(nowNanos)) {
+            return true;
+        }
+        reportStall(nowNanos);
+        return false;
+    }
+
+    private void reportStall(long nowNanos) {
+        if (nowNanos - nextStallReportNanos >= 0) {
             nextStallReportNanos = nowNanos + REPORT_NANOS;
             context.warn(
-                    "delivers no new messages: its max_ack_pending of " + maxAckPending
+                    "delivers no new messages: its max_ack_pending of " + context.withheldLimit.max()
                             + " is used up by messages that are withheld from its receivers. Let a user read them who may, or exclude them by its filter");
         }
     }

@@ -50,7 +50,12 @@ record ProgressReader(
         long now = context.clock.nanoTime();
         endRound(now);
         return context.progress.figures(
-                now, backlog(), context.state.pending(), redelivery.delayedCount(), extensions.drops());
+                now,
+                backlog(),
+                context.state.pending(),
+                redelivery.delayedCount(),
+                extensions.drops(),
+                context.withheldLimit.standing(now));
     }
 
     ConsumerInfo info(ConsumerConfig shown, Instant created, PriorityGroup group) {

@@ -159,7 +159,12 @@ final class ProgressTracker {
     }
 
     ConsumerProgress figures(
-            long now, long backlog, PendingMessages pending, int delayed, ConsumerProgress.@Nullable Drops drops) {
+            long now,
+            long backlog,
+            PendingMessages pending,
+            int delayed,
+            ConsumerProgress.@Nullable Drops drops,
+            @Nullable Duration withholding) {
         boolean grows = increases >= INCREASES_OF_A_TREND && backlog >= sampledBacklog - BATCH;
         return new ConsumerProgress(
                 Duration.ofNanos(now - clientSeenAt),
@@ -180,7 +185,8 @@ final class ProgressTracker {
                         outcomeCount,
                         failuresInRow == 0 ? null : elapsed(failsSince, now),
                         elapsed(failedAt, now)),
-                drops);
+                drops,
+                withholding);
     }
 
     private static int oldestDeliveries(PendingMessages pending, boolean withDelayed) {

@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -15,11 +17,16 @@ import java.util.TreeMap;
  * </pre>
  */
 final class WithheldMessages {
+    private static final int WANTED_MAX = 1_000;
+
     /** Their subjects, by sequence. */
     private final NavigableMap<Long, String> waiting = new TreeMap<>();
 
     /** The consumer sequences with which they were sent, by sequence. */
     private final Map<Long, Long> sent = new HashMap<>();
+
+    /** Some of those that a reader has taken, or was permitted to take. They stay after the ack, as proof of such a reader. */
+    private final Set<Long> wanted = new HashSet<>();
 
     int waitingCount() {
         return waiting.size();
@@ -40,6 +47,22 @@ final class WithheldMessages {
 
     void add(long sequence, String subject) {
         waiting.put(sequence, subject);
+        wanted.remove(sequence);
+    }
+
+    /** The oldest that waits, with its subject. */
+    Map.Entry<Long, String> first() {
+        return waiting.firstEntry();
+    }
+
+    void markWanted(long sequence) {
+        if (wanted.size() < WANTED_MAX) {
+            wanted.add(sequence);
+        }
+    }
+
+    boolean wereAnyWanted() {
+        return !wanted.isEmpty();
     }
 
     /** The first message that {@code reader} is not known to be denied; 0 if there is none. */
@@ -57,6 +80,7 @@ final class WithheldMessages {
     void sent(long sequence, long consumerSequence) {
         waiting.remove(sequence);
         sent.put(sequence, consumerSequence);
+        markWanted(sequence);
     }
 
     void remove(long sequence) {

@@ -66,7 +66,7 @@ final class ConsumerDiagnosis {
                 .or(() -> losses.gaveUp(consumer, led))
                 .ifPresent(inspection::add);
         if (!info.paused() && !keepsMessagesOfAbsentDevice() && !isAbandoned()) {
-            obstacle().ifPresent(inspection::add);
+            withholding().or(this::obstacle).ifPresent(inspection::add);
             stalled().ifPresent(inspection::addIfUnexplained);
         }
     }
@@ -81,6 +81,16 @@ final class ConsumerDiagnosis {
                 .or(this::redelivering)
                 .or(this::repeatingOne)
                 .or(this::fallingBehind);
+    }
+
+    private Optional<Finding> withholding() {
+        return Optional.ofNullable(progress.withholding())
+                .filter(time -> time.compareTo(FIRST_PATIENCE) > 0)
+                .map(time -> consumer.problem(FindingKind.CONSUMER_STALLED, "delivers no new messages")
+                        .because("It withholds " + Phrases.messages(info.numDeferred())
+                                + " that the permissions of its readers deny, and has room for no more.")
+                        .remedy("Let a user read them who may, or exclude them by the consumer's filter.")
+                        .since(inspection.ago(time)));
     }
 
     private boolean isAbandoned() {

@@ -72,4 +72,34 @@ class ClusteredDeniedDeliveryTest {
             }
         }
     }
+
+    @Test
+    void shouldGoOnBeyondTheLimitWhereverTheOnlyReaderIs(@TempDir Path folder) throws Exception {
+        try (ReplicatedCluster cluster = new ReplicatedCluster(folder)) {
+            SERVERS.forEach(name ->
+                    cluster.startWith(name, CONF.formatted(name, cluster.storeOf(name), cluster.clusterBlock())));
+            ClusterClient owner = cluster.awaitHealthy().connect("S1");
+            owner.ok("STREAM.CREATE.s", "{'name':'s','storage':'memory','subjects':['secret.x','open.x']}");
+            for (int i = 1; i <= 1_200; i++) {
+                owner.publish(i % 200 == 0 ? "open" : "secret", Integer.toString(i));
+            }
+
+            for (String server : SERVERS) {
+                ClusterClient limited = cluster.connect(server, "limited");
+                for (String policy : List.of("all", "none")) {
+                    String name = server + policy;
+                    owner.ok(
+                            "CONSUMER.CREATE.s." + name,
+                            "{'stream_name':'s','config':{'durable_name':'%s','ack_policy':'%s'}}"
+                                    .formatted(name, policy));
+
+                    for (int i = 200; i <= 1_200; i += 200) {
+                        Message open = limited.pull("s", name, "{\"batch\":1}").nextMessage(Await.LIMIT);
+                        assertThat(open.getData()).asString(UTF_8).isEqualTo(Integer.toString(i));
+                        open.ack();
+                    }
+                }
+            }
+        }
+    }
 }
