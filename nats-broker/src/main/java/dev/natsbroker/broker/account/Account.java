@@ -24,7 +24,7 @@ public final class Account {
     private final String name;
     private final boolean system;
     private final HeapBudget heap;
-    private final Interest interest = new Interest();
+    private final Interest interest;
     private final AtomicInteger connections = new AtomicInteger();
     private final RemoteConnections elsewhere = new RemoteConnections();
     private final LeafNodeCount leafNodes = new LeafNodeCount();
@@ -48,6 +48,7 @@ public final class Account {
     /** An account without limits and mappings. */
     Account(String name, boolean system, HeapBudget heap) {
         this.heap = heap;
+        this.interest = new Interest(heap);
         this.name = name;
         this.system = system;
     }
@@ -84,7 +85,7 @@ public final class Account {
     /** The subjects for which a message without receivers waits, each with its {@link dev.natsbroker.broker.message.AwaitedSink}. */
     public Interest awaited() {
         if (!hasAwaited()) {
-            awaited.compareAndSet(null, new Interest());
+            awaited.compareAndSet(null, new Interest(heap));
         }
         return Objects.requireNonNull(awaited.get());
     }

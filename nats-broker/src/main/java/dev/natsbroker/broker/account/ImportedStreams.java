@@ -20,6 +20,9 @@ public final class ImportedStreams {
     /** The subjects for leaf node loop detection, which stay within one account. */
     private static final byte[] LOOP_DETECTION = "$LDS.>".getBytes(StandardCharsets.US_ASCII);
 
+    /** What a shadow takes more than another subscription. */
+    private static final int SHADOW_BYTES = 40;
+
     /** A shadow subscription in the exporting account. */
     private record Shadow(Interest interest, Subscription subscription) {}
 
@@ -91,7 +94,7 @@ public final class ImportedStreams {
     /** The heap that the shadows of a subscription take. */
     int heapBytesOf(Subscription subscription) {
         return shadows.getOrDefault(subscription, List.of()).stream()
-                .mapToInt(shadow -> SubscriptionSize.of(shadow.subscription()))
+                .mapToInt(shadow -> SHADOW_BYTES + shadow.interest().heapBytesOf(shadow.subscription()))
                 .sum();
     }
 

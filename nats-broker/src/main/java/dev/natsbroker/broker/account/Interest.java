@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.IndexSearch;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SubjectIndex;
@@ -49,6 +50,13 @@ public final class Interest {
     private final InterestWatches watches = new InterestWatches();
     /** The listeners for all subjects. */
     private final List<InterestCounts> feeds = new ArrayList<>();
+
+    /** A node of the index counts for the subscription that has created it, and here once that is gone while others still need it. */
+    private final HeapBudget.Share inheritedNodes;
+
+    Interest(HeapBudget heap) {
+        this.inheritedNodes = heap.newShare();
+    }
 
     /**
      * Calls {@code listener} for the existing subscriptions, and then for every change.
@@ -152,10 +160,18 @@ public final class Interest {
         }
     }
 
-    /** The heap that a subscription takes once it is added, with its shadows in other accounts. */
+    /** The heap that a subscription takes once it is added, with the nodes that it has added to the index, and its shadows in other accounts. */
     public int heapBytesOf(Subscription subscription) {
         ImportedStreams streams = imported;
-        return SubscriptionSize.of(subscription) + (streams == null ? 0 : streams.heapBytesOf(subscription));
+        Object entry = subscription.indexEntry();
+        return SubscriptionSize.of(subscription)
+                + (entry == null ? 0 : entryOf(entry).addedBytes())
+                + (streams == null ? 0 : streams.heapBytesOf(subscription));
+    }
+
+    /** The heap of the index that counts for no subscription. */
+    public long inheritedBytes() {
+        return inheritedNodes.held();
     }
 
     /** Replaces the stream imports of this account; null for none. */
@@ -213,7 +229,7 @@ public final class Interest {
             Object entry = subscription.indexEntry();
             if (entry != null) {
                 subscription.indexEntry(null);
-                index.remove(entryOf(entry));
+                removeFromIndex(entryOf(entry));
                 countSelective(subscription.subject(), -1);
                 moveGeneration(subscription.subject());
                 notifyFollowers(subscription, -subscription.weight());
@@ -225,6 +241,13 @@ public final class Interest {
         if (streams != null) {
             streams.removed(subscription);
         }
+    }
+
+    private void removeFromIndex(SubjectIndex.Entry<Subscription> entry) {
+        long before = index.nodeBytes();
+        index.remove(entry);
+        long freed = before - index.nodeBytes();
+        inheritedNodes.set(inheritedNodes.held() + entry.addedBytes() - freed);
     }
 
     @SuppressWarnings("unchecked") // only add() sets the entry, and only to what its own index returned

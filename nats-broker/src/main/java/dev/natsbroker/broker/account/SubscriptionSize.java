@@ -1,39 +1,58 @@
 package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the heap that a subscription takes, with its entries in the index. Pure functions. */
+/** Estimates the heap that a subscription takes, without the nodes of the index, which that counts itself. Pure functions. */
 public final class SubscriptionSize {
-    private static final int ENTRY_BYTES = 260;
+    /** With the entries by which its connection finds it, and by which it is announced to other servers. */
+    private static final int ENTRY_BYTES = 250;
 
-    /** The entries by which its client finds it, and by which it is announced to other servers. */
-    private static final int LOCAL_BYTES = 110;
+    private static final int ARRAY_BYTES = 20;
 
-    private static final int QUEUE_BYTES = 100;
-
-    /** The index has a node for each token of a subject with wildcards. */
-    private static final int TOKEN_BYTES = 200;
-
-    /** This many tokens are usually shared with other subjects, or are included in {@link #ENTRY_BYTES}. */
-    private static final int FREE_TOKENS = 2;
+    /** A node of the index, with the table of its children or the list of its subscriptions. */
+    private static final int TOKEN_BYTES = 180;
 
     private SubscriptionSize() {}
 
-    /** That of a client. It exceeds that of its copy on another server, so the client is refused before that server closes the route. */
+    /** That of a client exceeds that of its copy on another server, so the client is refused before that server closes the route. */
     public static int of(Subscription subscription) {
-        return LOCAL_BYTES + subscription.sid().length + ofRemote(subscription.subject(), subscription.queue());
+        return of(subscription.subject(), subscription.queue(), subscription.origin()) + subscription.sid().length;
     }
 
-    /** That of another server. */
-    public static int ofRemote(byte[] subject, byte @Nullable [] queue) {
-        int tokens = 1;
-        boolean hasWildcard = false;
-        for (byte each : subject) {
-            tokens += each == '.' ? 1 : 0;
-            hasWildcard |= each == '*' || each == '>';
+    /** That of one without an id. */
+    public static int of(byte[] subject, byte @Nullable [] queue, byte @Nullable [] origin) {
+        return ENTRY_BYTES + subject.length + bytesOf(queue) + bytesOf(origin);
+    }
+
+    /** The most that subscriptions to these subjects take, with their nodes: as if they shared those only with each other. */
+    public static long ofAll(List<String> subjects) {
+        long bytes = 0;
+        byte[] previous = {};
+        for (String text : subjects.stream().sorted().toList()) {
+            byte[] subject = text.getBytes(StandardCharsets.UTF_8);
+            bytes += of(subject, null, null);
+            if (!Subjects.isLiteral(subject, 0, subject.length)) {
+                bytes += nodeBytesFrom(Math.max(0, Arrays.mismatch(previous, subject)), subject);
+                previous = subject;
+            }
         }
-        int nodes = hasWildcard ? subject.length + Math.max(0, tokens - FREE_TOKENS) * TOKEN_BYTES : 0;
-        return ENTRY_BYTES + subject.length + nodes + (queue == null ? 0 : QUEUE_BYTES + queue.length);
+        return bytes;
+    }
+
+    private static long nodeBytesFrom(int start, byte[] subject) {
+        long bytes = TOKEN_BYTES;
+        for (int i = start; i < subject.length; i++) {
+            bytes += subject[i] == '.' ? TOKEN_BYTES : 1;
+        }
+        return bytes;
+    }
+
+    private static int bytesOf(byte @Nullable [] name) {
+        return name == null ? 0 : ARRAY_BYTES + name.length;
     }
 }

@@ -1,8 +1,9 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.SubscriptionSize;
-import org.jspecify.annotations.Nullable;
+import dev.natsbroker.broker.message.Subscription;
 
 /** Counts the subscriptions that another server announces over one connection against the server's {@link InterestMemory}. Thread-safe. */
 public final class InterestBudget {
@@ -13,9 +14,19 @@ public final class InterestBudget {
         this.share = share;
     }
 
-    /** Accounts for a new subscription; returns false if the memory is exhausted and the connection is closed. */
+    /** Accounts for a subscription that was just added to {@code interest}; returns false if the connection is closed instead. */
+    boolean reserve(Subscription added, Interest interest) {
+        added.heapBytes(interest.heapBytesOf(added));
+        return share.reserve(added.heapBytes(), interest.inheritedBytes());
+    }
+
+    /** Accounts for a subscription that is in no index; returns false if the memory is exhausted and the connection is closed. */
     boolean reserve(InterestKey key) {
         return share.reserve(bytesOf(key));
+    }
+
+    void release(Subscription subscription) {
+        share.release(subscription.heapBytes());
     }
 
     void release(InterestKey key) {
@@ -28,10 +39,6 @@ public final class InterestBudget {
     }
 
     private static int bytesOf(InterestKey key) {
-        return SubscriptionSize.ofRemote(key.subject(), key.queue()) + lengthOf(key.origin());
-    }
-
-    private static int lengthOf(byte @Nullable [] name) {
-        return name == null ? 0 : name.length;
+        return SubscriptionSize.of(key.subject(), key.queue(), key.origin());
     }
 }

@@ -35,8 +35,9 @@ final class InterestMemory {
         counted.set(Math.min(total, counted.held() + Math.max(0, budget.limit() - budget.total())));
     }
 
-    private boolean fits() {
-        return total <= bytesMax && total - counted.held() <= budget.limit() / UNCOUNTED_PART;
+    private boolean fits(long inheritedBytes) {
+        long inheritedExcess = Math.min(inheritedBytes, Math.max(0, budget.total() - budget.limit()));
+        return total <= bytesMax && total - counted.held() + inheritedExcess <= budget.limit() / UNCOUNTED_PART;
     }
 
     /** @param rejection closes the connection with this error; called on any thread */
@@ -56,6 +57,11 @@ final class InterestMemory {
 
         /** Reserves {@code bytes} more; returns false if this connection is closed instead. */
         boolean reserve(int bytes) {
+            return reserve(bytes, 0);
+        }
+
+        /** @param inheritedBytes the nodes that removed subscriptions have left to others, which would otherwise grow without a limit */
+        boolean reserve(int bytes, long inheritedBytes) {
             Share largest;
             lock.lock();
             try {
@@ -65,7 +71,7 @@ final class InterestMemory {
                 holders.add(this);
                 held += bytes;
                 add(bytes);
-                if (fits()) {
+                if (fits(inheritedBytes)) {
                     return true;
                 }
                 // The largest share holds at least the new bytes, so closing one is enough. They are freed

@@ -54,13 +54,14 @@ public final class RemoteInterest {
         InterestKey key = keyOf(said);
         Subscription present = subscriptions.get(key);
         if (present == null) {
-            if (!budget.reserve(key)) {
-                return;
-            }
             Subscription added = new Subscription(link, said.subject(), said.queue(), NO_SID, said.origin());
             added.weight(said.members());
             interest.add(added); // added first, so that monitoring only shows subscriptions that are in effect
-            subscriptions.put(key, added);
+            if (budget.reserve(added, interest)) {
+                subscriptions.put(key, added);
+            } else {
+                interest.remove(added);
+            }
         } else if (present.weight() != said.members()) {
             interest.weigh(present, said.members());
         }
@@ -71,7 +72,7 @@ public final class RemoteInterest {
         InterestKey key = keyOf(said);
         Subscription gone = subscriptions.remove(key);
         if (gone != null) {
-            budget.release(key);
+            budget.release(gone);
             interest.remove(gone);
         }
     }
@@ -123,10 +124,10 @@ public final class RemoteInterest {
         List<Subscription> gone = new ArrayList<>();
         for (InterestKey key : subscriptions.keySet()) {
             if (isGone.test(key)) {
-                budget.release(key);
                 gone.add(subscriptions.remove(key));
             }
         }
+        gone.forEach(budget::release);
         gone.forEach(Subscription::close); // publishers skip them from now on
         removeFrom(gone, 0);
     }

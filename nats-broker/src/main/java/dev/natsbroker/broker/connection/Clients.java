@@ -10,8 +10,8 @@ import dev.natsbroker.broker.protocol.ClientDecoder;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.MemoryWatch;
-import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,9 +35,6 @@ public final class Clients {
 
     private static final int CLOSED_SUBSCRIPTIONS_MAX = 1_000;
 
-    /** The names and subscriptions of closed clients take at most this part of the heap. */
-    private static final int CLOSED_HEAP_PART = 32;
-
     private final Supplier<ConnectionAdmission> admission;
     private final Accounts accounts;
     private final ServerLog log;
@@ -58,7 +55,7 @@ public final class Clients {
     private final ReentrantLock closedLock = new ReentrantLock();
 
     private final ArrayDeque<ClosedClient> closed = new ArrayDeque<>();
-    private final long closedBytesMax = ProcessMemory.heapMax() / CLOSED_HEAP_PART;
+    private final long closedBytesMax = HeapPlan.closedClients();
     private long closedBytes;
     private volatile ClientSettings settings;
     private volatile ClientSettings webSocketSettings;

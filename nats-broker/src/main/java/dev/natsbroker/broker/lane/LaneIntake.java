@@ -10,6 +10,9 @@ import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
@@ -40,6 +43,7 @@ public final class LaneIntake implements BatchedOutput {
     private final PerThreadSlots<BatchPool> batchPools;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong waitingMessages = new AtomicLong();
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.WAITING_PUBLISHES, waitingBytes::get);
     private final long waitingBytesMax;
     private final long waitingMessagesMax;
     private final BiConsumer<LaneReceiver, Throwable> onFailure;
@@ -79,6 +83,11 @@ public final class LaneIntake implements BatchedOutput {
         this.interceptor = interceptor;
     }
 
+    /** Makes it share the heap with the other uses of {@code budget}. Without room, publishers stall: a rejection could lose a message. */
+    public void countIn(HeapBudget budget) {
+        allowance.countIn(budget);
+    }
+
     /** Stalls publishers longer while the lane's downstream (a disk) cannot keep up, regardless of the backlog. Thread-safe. */
     public void slowDown(boolean newSlow) {
         if (slow != newSlow) {
@@ -113,7 +122,7 @@ public final class LaneIntake implements BatchedOutput {
         }
         MessageBatch messageBatch = batchPool.open();
         long bytes = waitingBytes.get() + messageBatch.bytes();
-        if (slow) {
+        if (slow || !allowance.allows(bytes)) {
             batch.askToStall(SLOW_NANOS);
         } else if (bytes > STALL_BYTES) {
             batch.askToStall(STALL_NANOS);

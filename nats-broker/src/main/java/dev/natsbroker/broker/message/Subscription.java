@@ -193,7 +193,7 @@ public final class Subscription {
         return Subjects.isLiteral(subject, 0, first) && !isAllBelowFirst;
     }
 
-    /** What it has added to the share of its client. */
+    /** What it has added to the share of its connection. */
     public int heapBytes() {
         return heapBytes;
     }

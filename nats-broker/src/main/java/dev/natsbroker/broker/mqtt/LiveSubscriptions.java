@@ -64,10 +64,10 @@ final class LiveSubscriptions {
 
     /** About the heap that a subscription to {@code filter} will take. */
     static long heapBytesOf(TopicFilter filter) {
-        return filter.subjects().stream()
-                .map(subject -> subject.getBytes(UTF_8))
-                .mapToInt(subject -> SubscriptionSize.ofRemote(subject, null) + sessionBytesOf(subject))
-                .sum();
+        return SubscriptionSize.ofAll(filter.subjects())
+                + filter.subjects().stream()
+                        .mapToInt(subject -> sessionBytesOf(subject.getBytes(UTF_8)))
+                        .sum();
     }
 
     boolean has(String filter) {

@@ -5,12 +5,10 @@ import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketCodec;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.runtime.HeapPlan;
 
 /** What the MQTT connections of one event loop share. Owned by that loop, except where noted. */
 final class LoopResources {
-
-    /** The fraction (1/n) of the heap for the incomplete packets of all loops. */
-    private static final int HEAP_SHARE = 4;
 
     private final MqttLoop loop;
     private final PartialPackets partialPackets;
@@ -23,7 +21,7 @@ final class LoopResources {
     LoopResources(MqttLoop loop, int loopCount) {
         this.loop = loop;
         this.logins = new LoginQueue(loop, loopCount);
-        this.partialPackets = new PartialPackets(Runtime.getRuntime().maxMemory() / HEAP_SHARE / loopCount);
+        this.partialPackets = new PartialPackets(HeapPlan.partialMqttPackets() / loopCount);
     }
 
     PartialPackets partialPackets() {

@@ -111,7 +111,7 @@ public final class MatchCache {
         if (hasBecomeSelective || (cached != null && !isOwn && !admitsCollision())) {
             return found;
         }
-        recent.makeRoomFor(key);
+        recent.makeRoomFor(key, account.heap());
         CachedSubject added = new CachedSubject(
                 Arrays.copyOfRange(bytes, offset, offset + key), prefix, hash, literal, wildcard, found);
         table[slot(hash)] = added;

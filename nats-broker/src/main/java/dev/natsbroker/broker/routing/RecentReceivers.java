@@ -2,7 +2,9 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.subject.IndexSearch;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SubjectIndex.Entry;
@@ -19,9 +21,6 @@ final class RecentReceivers {
     /** The total size of the kept results at which all are dropped. */
     private static final int SUBSCRIPTIONS_MAX = 4096;
 
-    /** The caches of all threads take about this part of the heap. */
-    private static final int HEAP_PART = 8;
-
     private static final long CACHED_BYTES_MIN = 1 << 20;
     private static final int ENTRY_BYTES = 64;
     private static final long RECEIVER_BYTES = 16;
@@ -30,21 +29,24 @@ final class RecentReceivers {
     private final Map<List<Entry<Subscription>>, Receivers> recent = new HashMap<>();
     private final long cachedBytesMax = Math.max(
             CACHED_BYTES_MIN,
-            ProcessMemory.heapMax() / HEAP_PART / Runtime.getRuntime().availableProcessors());
+            HeapPlan.CACHED_RECEIVERS.limit() / Runtime.getRuntime().availableProcessors());
     private final Runnable clearCaches;
     private int subscriptions;
 
     /** What the thread has put into its caches since it has cleared them; they hold no more than that. */
     private long cachedBytes;
 
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.CACHED_RECEIVERS, () -> cachedBytes);
+
     RecentReceivers(Runnable clearCaches) {
         this.clearCaches = clearCaches;
     }
 
     /** Called before a cache takes an entry. The number of entries is no bound: clients choose the subjects and the receivers. */
-    void makeRoomFor(int keyLength) {
+    void makeRoomFor(int keyLength, HeapBudget budget) {
+        allowance.countIn(budget);
         cachedBytes += ENTRY_BYTES + keyLength;
-        if (cachedBytes > cachedBytesMax) {
+        if (cachedBytes > cachedBytesMax || !allowance.allows(cachedBytes)) {
             cachedBytes = 0;
             clearCaches.run();
         }

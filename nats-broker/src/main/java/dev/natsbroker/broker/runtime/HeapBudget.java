@@ -1,7 +1,10 @@
 package dev.natsbroker.broker.runtime;
 
+import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * so the largest are refused first. Before a smaller one is refused, the largest connection is closed instead.
  */
 public final class HeapBudget {
-    /** The heap that an idle server needs. */
-    private static final long IDLE_BYTES = 16L << 20;
 
     /** Beyond the limit, a holder may have this part of the remaining reserve. */
     private static final int PART_OF_REST = 4;
@@ -25,6 +26,7 @@ public final class HeapBudget {
     /** Connections that together hold less than this part of the limit are not why it is reached. */
     private static final int NEGLIGIBLE_PART = 4;
 
+    private final long heapBytes;
     private final long limit;
     private final long ceiling;
     private final long connectionCeiling;
@@ -32,14 +34,18 @@ public final class HeapBudget {
     private final AtomicLong closableTotal = new AtomicLong();
     private final Set<Share> closable = ConcurrentHashMap.newKeySet();
 
+    /** Weak, so that a part that a reload has stopped is neither kept nor counted. Only appended to. */
+    private final List<WeakReference<HeapAllowance>> allowances = new CopyOnWriteArrayList<>();
+
     /** About the size of the largest closable share, or more; saves a search for each refusal. */
     private volatile long largestBytes;
 
     /** The budget for a heap of this size. */
     public HeapBudget(long heapBytes) {
-        this.limit = Math.max(heapBytes / 2, heapBytes / 3 * 2 - IDLE_BYTES);
-        this.ceiling = limit + heapBytes / 16;
-        this.connectionCeiling = limit + heapBytes / 10;
+        this.heapBytes = heapBytes;
+        this.limit = HeapPlan.budgetLimit(heapBytes);
+        this.ceiling = HeapPlan.budgetCeiling(heapBytes);
+        this.connectionCeiling = HeapPlan.connectionCeiling(heapBytes);
     }
 
     /** A budget for this JVM's heap. */
@@ -74,6 +80,24 @@ public final class HeapBudget {
     /** The total beyond which everything is refused. */
     public long max() {
         return connectionCeiling;
+    }
+
+    void register(HeapAllowance allowance) {
+        allowances.add(new WeakReference<>(allowance));
+    }
+
+    /** What the shares and the other allowances leave, but at least its part of what its use is sure of. Allocates nothing. */
+    long roomFor(HeapAllowance asking) {
+        long others = total.get();
+        int alike = 1;
+        for (int i = 0; i < allowances.size(); i++) {
+            HeapAllowance other = allowances.get(i).get();
+            if (other != null && !other.equals(asking)) {
+                others += other.held();
+                alike += other.use() == asking.use() ? 1 : 0;
+            }
+        }
+        return Math.max(asking.use().assured(heapBytes) / alike, asking.use().sumMax(heapBytes) - others);
     }
 
     /** Closes the largest connection if it holds more than {@code bytes}; returns whether its share is about to be free. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 class FilterNode<T> extends Keyed {
     static final byte[] NO_KEY = {};
+    private static final int LIST_BYTES = 90;
 
     private volatile @Nullable Slots<T> plain;
     private volatile @Nullable KeyTable<Slots<T>> groups;
@@ -27,6 +28,12 @@ class FilterNode<T> extends Keyed {
 
     final boolean hasEntries() {
         return plain != null || groups != null;
+    }
+
+    /** The heap of its member lists, without the members. */
+    final long listBytes() {
+        return (plain == null ? 0 : LIST_BYTES)
+                + (groups == null ? 0 : KeyTable.BYTES + (long) groups.size() * LIST_BYTES);
     }
 
     /** The member list for this queue name, created on first use. */

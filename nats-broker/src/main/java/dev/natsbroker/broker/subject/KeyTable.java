@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time writes
 final class KeyTable<V extends Keyed> {
+    /** The heap of an empty table. */
+    static final int BYTES = 120;
+
     private static final int MIN_CAPACITY = 4;
 
     /** Takes the place of a removed value that a probe may have to pass. */

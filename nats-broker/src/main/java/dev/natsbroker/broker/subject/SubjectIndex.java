@@ -22,6 +22,7 @@ public final class SubjectIndex<T> {
 
     private final WildcardTrie<T> wildcards;
     private int size;
+    private long listBytes;
     private volatile long inserts;
     private long removes;
     private @Nullable IndexSearch<T> ownSearch;
@@ -55,9 +56,11 @@ public final class SubjectIndex<T> {
                     + " is not valid: tokens must not be empty and '>' must be the last one");
         }
         long number = inserts + 1;
+        long bytesBefore = nodeBytes();
         Entry<T> entry = Subjects.isLiteral(subject, 0, subject.length)
                 ? insertLiteral(subject, queue, value, number)
                 : join(wildcards.nodeFor(subject), subject, queue, value, number);
+        entry.addedBytes = (int) (nodeBytes() - bytesBefore);
         size++;
         inserts = number;
         return entry;
@@ -146,6 +149,11 @@ public final class SubjectIndex<T> {
         return size;
     }
 
+    /** The heap of the nodes and lists, which subscriptions share. */
+    public long nodeBytes() {
+        return wildcards.heapBytes() + listBytes;
+    }
+
     /** How many subscriptions were ever added. */
     public long inserts() {
         return inserts;
@@ -201,6 +209,7 @@ public final class SubjectIndex<T> {
             Entry<T> first = entry(present);
             FilterNode<T> node = new FilterNode<>(first.key);
             node.slotsFor(first.key, first.queue).add(first);
+            listBytes += node.listBytes();
             literals.replace(present, node, hash);
             return join(node, node.key, queue, value, number);
         }
@@ -208,9 +217,10 @@ public final class SubjectIndex<T> {
     }
 
     /** Adds an entry to a node; equal subjects and queue names share the array of the first subscriber. */
-    private static <T> Entry<T> join(
-            FilterNode<T> node, byte[] subject, byte @Nullable [] queue, T value, long number) {
+    private Entry<T> join(FilterNode<T> node, byte[] subject, byte @Nullable [] queue, T value, long number) {
+        listBytes -= node.listBytes();
         Slots<T> slots = node.slotsFor(subject, queue);
+        listBytes += node.listBytes();
         Entry<T> entry = new Entry<>(slots.subject, slots.queue, value, number);
         slots.add(entry);
         return entry;
@@ -218,7 +228,9 @@ public final class SubjectIndex<T> {
 
     private void dropEmpty(Slots<T> slots) {
         FilterNode<T> node = slots.owner;
+        listBytes -= node.listBytes();
         node.dropEmpty(slots);
+        listBytes += node.listBytes();
         if (node instanceof TrieNode) {
             wildcards.prune((TrieNode<T>) node);
         } else if (!node.hasEntries()) {
@@ -251,6 +263,7 @@ public final class SubjectIndex<T> {
         private @Nullable Slots<T> home;
 
         private int slot;
+        private int addedBytes;
 
         private Entry(byte[] subject, byte @Nullable [] queue, T value, long number) {
             super(subject);
@@ -271,6 +284,11 @@ public final class SubjectIndex<T> {
 
         public T value() {
             return value;
+        }
+
+        /** By how much its insertion has raised {@link SubjectIndex#nodeBytes}. */
+        public int addedBytes() {
+            return addedBytes;
         }
 
         long number() {

@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The filters that hold a wildcard token, one level per token. One thread at a time changes it, while any {@link IndexSearch} may walk it. */
 final class WildcardTrie<T> {
+    /** A node with its slot in the parent's table, and the array of its token. */
+    private static final int NODE_BYTES = 70;
+
     private final long seed;
     private final TrieNode<T> root = new TrieNode<>(FilterNode.NO_KEY, null);
+    private long heapBytes;
 
     WildcardTrie(long seed) {
         this.seed = seed;
@@ -19,6 +23,11 @@ final class WildcardTrie<T> {
 
     TrieNode<T> root() {
         return root;
+    }
+
+    /** The heap of the nodes, without their subscriptions. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     boolean isEmpty() {
@@ -45,6 +54,8 @@ final class WildcardTrie<T> {
         TrieNode<T> parent = node.parent;
         while (parent != null && node.isUnused()) {
             parent.removeChild(node, Subjects.hash(node.key, 0, node.key.length, seed));
+            boolean wasLastInTable = node.key.length > 0 && parent.children == null;
+            heapBytes -= NODE_BYTES + node.key.length + (wasLastInTable ? KeyTable.BYTES : 0);
             node = parent;
             parent = node.parent;
         }
@@ -116,18 +127,24 @@ final class WildcardTrie<T> {
 
     private TrieNode<T> childFor(TrieNode<T> node, byte[] filter, int start, int stop) {
         if (Subjects.isStar(filter, start, stop)) {
-            return node.star == null ? node.star = new TrieNode<>(FilterNode.NO_KEY, node) : node.star;
+            return node.star == null ? node.star = newNode(FilterNode.NO_KEY, node) : node.star;
         }
         if (Subjects.isRest(filter, start, stop)) {
-            return node.rest == null ? node.rest = new TrieNode<>(FilterNode.NO_KEY, node) : node.rest;
+            return node.rest == null ? node.rest = newNode(FilterNode.NO_KEY, node) : node.rest;
         }
         KeyTable<TrieNode<T>> table = node.children == null ? node.children = new KeyTable<>() : node.children;
         int hash = Subjects.hash(filter, start, stop - start, seed);
         TrieNode<T> child = table.get(filter, start, stop - start, hash);
         if (child == null) {
-            child = new TrieNode<>(Arrays.copyOfRange(filter, start, stop), node);
+            heapBytes += table.isEmpty() ? KeyTable.BYTES : 0;
+            child = newNode(Arrays.copyOfRange(filter, start, stop), node);
             table.add(child, hash);
         }
         return child;
+    }
+
+    private TrieNode<T> newNode(byte[] token, TrieNode<T> parent) {
+        heapBytes += NODE_BYTES + token.length;
+        return new TrieNode<>(token, parent);
     }
 }

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class InterestTest {
-    private final Interest interest = new Interest();
+    private final Interest interest = new Interest(HeapBudget.ofProcess());
     private final List<String> changes = new ArrayList<>();
     private final InterestListener listener = (key, before, count) -> {
         byte @Nullable [] queue = key.queue();

@@ -63,6 +63,13 @@ class SourceRulesTest {
     }
 
     @Test
+    void shouldDivideTheHeapOnlyInItsPlan() {
+        assertThat(mainSourcesWhere(code -> code.contains("heapMax()") || code.contains("getRuntime().maxMemory()")))
+                .as("sources that read the heap's size; give them a share in HeapPlan")
+                .allMatch(name -> name.contains("/broker/runtime/") || name.endsWith("/vitals/HeapUse.java"));
+    }
+
+    @Test
     void shouldNeverSleepInTests() {
         // given
         List<String> sleeping = new ArrayList<>();

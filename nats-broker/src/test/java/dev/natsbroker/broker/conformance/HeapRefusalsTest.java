@@ -11,7 +11,9 @@ import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestConnect;
 import dev.natsbroker.broker.mqtt.TestPublish;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.HeapAllowance;
 import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,21 @@ class HeapRefusalsTest extends RefusalFixture {
                 .containsExactlyInAnyOrder(FindingKind.SERVER_HEAP, FindingKind.REQUESTS_REFUSED);
         rest.set(0);
         leaky.send("SUB a again\r\n").expectSilenceUntilPong();
+    }
+
+    @Test
+    void shouldCountAnOpenBatchAgainstTheOtherUses() {
+        start("");
+        JetStreamWire wire = jetStream();
+        createStream(wire, "'allow_atomic':true");
+        HeapAllowance other = new HeapAllowance(HeapPlan.RESTORES, () -> 0);
+        other.countIn(budget());
+        long before = other.room();
+
+        wire.publish("S.a", "x".repeat(900_000), "Nats-Batch-Id: b", "Nats-Batch-Sequence: 1");
+        wire.state("S");
+
+        assertThat(before - other.room()).isGreaterThan(800_000);
     }
 
     @Test

@@ -28,7 +28,7 @@ import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
 import dev.natsbroker.broker.runtime.HeapBudget;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
@@ -365,6 +365,6 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     /** They are replaced with the rules and never closed, so they have a small budget of their own. */
     private static HeapBudget budgetOfPermits() {
-        return new HeapBudget(ProcessMemory.heapMax() / 8);
+        return new HeapBudget(HeapPlan.leafNodePermits());
     }
 }

@@ -4,6 +4,9 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -23,9 +26,6 @@ final class ApiQueue {
     private static final int RUNNING_MAX = 512;
 
     private static final int RUNNING_OF_SENDER_MAX = 128;
-
-    /** The share of the heap that all request bodies may use; one sender gets half of that, and half of the request count. */
-    private static final int HEAP_SHARE = 16;
 
     private static final int SHORT = 64;
 
@@ -93,6 +93,7 @@ final class ApiQueue {
     private final Map<Object, Sender> senders = new IdentityHashMap<>();
     private final Deque<Sender> turns = new ArrayDeque<>();
     private final Load all = new Load();
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.API_REQUESTS, () -> all.bytes);
     private final AtomicInteger waitingInfos = new AtomicInteger();
     private final AtomicInteger waitingOthers = new AtomicInteger();
     private final AtomicInteger running = new AtomicInteger();
@@ -103,8 +104,13 @@ final class ApiQueue {
         this.lane = lane;
         this.infosMax = options.infoQueueLimit();
         this.othersMax = options.requestQueueLimit();
-        this.bytesMax = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+        this.bytesMax = HeapPlan.API_REQUESTS.limit();
         this.work = work;
+    }
+
+    /** Makes it share the heap with the other uses of {@code budget}. */
+    void countIn(HeapBudget budget) {
+        allowance.countIn(budget);
     }
 
     /** Starts or queues a request; returns false if the queue is full. */
@@ -135,7 +141,7 @@ final class ApiQueue {
         int count = isInfo ? load.infos : load.others;
         int countMax = isInfo ? infosMax : othersMax;
         return count >= Math.max(countMax / part, Math.min(countMax, SHORT))
-                || !load.isNothing() && load.bytes + request.size() > bytesMax / part;
+                || !load.isNothing() && load.bytes + request.size() > Math.min(bytesMax, allowance.room()) / part;
     }
 
     private void giveTurn(Sender sender) {

@@ -81,6 +81,7 @@ public final class JetStreamApi {
 
     /** Serves an account with JetStream. */
     public void serve(Account core, JetStreamAccount account) {
+        queue.countIn(core.heap());
         account.redriveTo((stream, offers) -> CompletableFuture.completedFuture(offers)
                 .thenComposeAsync(same -> offer(account, stream, same), context.lane()));
         serve(new ApiAccount(context, core, account, publishers.apply(core), reports));

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ final class RestoreApi {
     private final ApiContext context;
     private final ExtensionGuard guard;
     private final StreamAdmin admin;
-    private final RestoreMemory memory = new RestoreMemory(ProcessMemory.heapMax() / 4);
+    private final RestoreMemory memory = new RestoreMemory(HeapPlan.RESTORES.limit());
 
     RestoreApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         this.context = context;
@@ -60,7 +60,7 @@ final class RestoreApi {
                 context,
                 request,
                 restore,
-                memory.new Share(),
+                memory.newShare(account.heap().budget()),
                 wanted.state,
                 admitted,
                 () -> admitArchived(request, admitted.config(), restore.consumers(), rights));

@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 
 /**
  * The heap that all restores of a server may hold together: chunks and messages that are not written yet, and consumers until the end. An
@@ -9,9 +12,15 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 final class RestoreMemory {
     private final long max;
     private long used;
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.RESTORES, () -> used);
 
     RestoreMemory(long max) {
         this.max = max;
+    }
+
+    Share newShare(HeapBudget budget) {
+        allowance.countIn(budget);
+        return new Share();
     }
 
     /** What one restore holds. */
@@ -20,9 +29,10 @@ final class RestoreMemory {
 
         /** Fails, and so ends the restore, unless {@code bytes} more are available. */
         void reserve(long bytes) {
-            if (bytes > max - used) {
-                throw JetStreamError.STREAM_RESTORE.toException("the restores in progress need more than " + max
-                        + " bytes of memory: restore one stream at a time, or give the server a larger heap");
+            if (bytes > max - used || !allowance.allows(used + bytes)) {
+                throw JetStreamError.STREAM_RESTORE.toException(
+                        "the restores in progress need more than " + Math.min(max, allowance.room())
+                                + " bytes of memory: restore one stream at a time, or give the server a larger heap");
             }
             used += bytes;
             held += bytes;

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.replication.Consensus;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -38,7 +38,7 @@ public record ClusterParts(
         Advisories advisories) {
 
     /** A deposed leader replays this much of its log in less than a second. */
-    public static final long CHECKPOINT_BYTES = Math.min(64L << 20, ProcessMemory.heapMax() / 8);
+    public static final long CHECKPOINT_BYTES = Math.min(64L << 20, HeapPlan.indexesOfOneStream());
 
     /** Publishes advisories. */
     @FunctionalInterface

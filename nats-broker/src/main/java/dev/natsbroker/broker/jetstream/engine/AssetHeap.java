@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.model.SubjectLimit;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.HeapBudget;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +30,20 @@ public final class AssetHeap {
     /** A stream on other servers has only its record in the catalog, and its subscriptions. */
     private static final int ELSEWHERE_PART = 2;
 
+    private final HeapBudget budget;
     private final HeapBudget.Share streams;
     private final HeapBudget.Share consumers;
     private final Map<String, Long> bytesByStream = new HashMap<>();
 
     AssetHeap(HeapBudget budget) {
+        this.budget = budget;
         this.streams = budget.newShare();
         this.consumers = budget.newShare();
+    }
+
+    /** That of the whole server. */
+    public HeapBudget budget() {
+        return budget;
     }
 
     /**
@@ -127,12 +133,7 @@ public final class AssetHeap {
     }
 
     private static long bytesOfSubjects(List<String> subjects) {
-        long bytes = 0;
-        for (String subject : subjects) {
-            bytes += COPIES * subject.length()
-                    + SubscriptionSize.ofRemote(subject.getBytes(StandardCharsets.UTF_8), null);
-        }
-        return bytes;
+        return COPIES * subjects.stream().mapToLong(String::length).sum() + SubscriptionSize.ofAll(subjects);
     }
 
     /** Only for the rare parts, because it needs reflection, which a start avoids. */

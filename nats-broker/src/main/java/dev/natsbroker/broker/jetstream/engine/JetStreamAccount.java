@@ -65,7 +65,7 @@ public final class JetStreamAccount {
         this.context = context;
         this.account = account;
         this.heap = new AssetHeap(account.heap());
-        this.resources = new AccountResources(limits, context.usage());
+        this.resources = new AccountResources(limits, context.usage(), account.heap());
     }
 
     /** The account's name; callable from any thread. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.engine.log.BacklogSpace;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
@@ -12,8 +13,8 @@ import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.lane.LaneHost;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.MemoryWatch;
-import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +42,6 @@ public record LaneFactory(
         ServerLog log,
         JetStreamInterceptor interceptor,
         MemoryWatch memory) {
-    /** The share of the heap that messages queued for a lane may use, but at least 16 MiB. */
-    private static final int HEAP_SHARE = 8;
-
     private static final long BUFFERED_LEAST = 16L << 20;
 
     List<LaneResources> lanes() {
@@ -79,17 +77,25 @@ public record LaneFactory(
 
     /** Creates the intake that delivers messages to {@code lane}. */
     public LaneIntake intake(Lane lane) {
-        return new LaneIntake(
+        LaneIntake intake = new LaneIntake(
                 lane,
                 log,
                 options.maxBufferedMessages(),
                 bufferedBytesMax(),
                 (receiver, failure) -> report(receiver.getClass().getSimpleName() + " on " + lane, failure),
                 interceptor::receiver);
+        intake.countIn(memory.budget());
+        return intake;
     }
 
-    long bufferedBytesMax() {
-        return Math.min(options.maxBufferedBytes(), Math.max(BUFFERED_LEAST, ProcessMemory.heapMax() / HEAP_SHARE));
+    BacklogSpace backlogSpace() {
+        BacklogSpace space = new BacklogSpace(bufferedBytesMax());
+        space.countIn(memory.budget());
+        return space;
+    }
+
+    private long bufferedBytesMax() {
+        return Math.min(options.maxBufferedBytes(), Math.max(BUFFERED_LEAST, HeapPlan.WAITING_PUBLISHES.limit()));
     }
 
     private void report(String who, Throwable failure) {

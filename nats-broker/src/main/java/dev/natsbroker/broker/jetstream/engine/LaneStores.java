@@ -87,6 +87,8 @@ final class LaneStores implements StreamStores {
         this.indexMemory = new IndexMemory(options.diskIndexes());
         this.heap = heap;
         this.storageWatch = storageWatch;
+        indexMemory.countIn(setup.laneFactory().memory().budget());
+        batches.countIn(setup.laneFactory().memory().budget());
     }
 
     /** Sets the limits for pending batches, across all streams. */

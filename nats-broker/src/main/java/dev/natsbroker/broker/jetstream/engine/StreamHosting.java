@@ -49,8 +49,7 @@ public final class StreamHosting {
         this.lanes = lanes;
         this.backlogs = lanes.stream()
                 .collect(Collectors.toUnmodifiableMap(
-                        LaneResources::lane,
-                        any -> new BacklogSpace(setup.laneFactory().bufferedBytesMax())));
+                        LaneResources::lane, any -> setup.laneFactory().backlogSpace()));
         this.stored = stored;
         this.directory = directory;
     }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.jetstream.blob.BlobOptions;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.time.Duration;
 
 /**
@@ -29,9 +29,6 @@ public record JournalOptions(
     private static final int SMALL_FILE_BYTES = 4 << 20;
     private static final int FILES_PER_DISK = 64;
     private static final int RESERVE_PART = 4;
-
-    /** The index of a segment stays in the heap until a checkpoint, so the file after which that begins is at most this part of the heap. */
-    private static final int HEAP_PART = 8;
 
     /** A message of the default {@code max_payload} with its subject and headers. */
     private static final int BLOCK_BYTES = (1 << 20) + (128 << 10);
@@ -72,7 +69,7 @@ public record JournalOptions(
 
     /** Adapts the options to a disk with {@code usableBytes} free: on a small disk the files are smaller, to leave space for data. So they are with a small heap. */
     public JournalOptions forDiskOf(long usableBytes) {
-        long fitting = Math.min(usableBytes / FILES_PER_DISK, ProcessMemory.heapMax() / HEAP_PART);
+        long fitting = Math.min(usableBytes / FILES_PER_DISK, HeapPlan.indexesOfOneStream());
         int most = (int) Math.min(fileBytes, Math.max(SMALL_FILE_BYTES, fitting));
         return new JournalOptions(most, blockBytes, zeroChunkBytes, filesMax, sparesMax, syncPolicy, retryDelay, blobs);
     }

@@ -11,6 +11,8 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
@@ -37,9 +39,6 @@ public final class MqttLoop {
     private static final long STALL_BYTES = 4L << 20;
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The fraction (1/n) of the heap for messages on their way to the loops, and again for those that wait for clients. */
-    private static final int HEAP_SHARE = 8;
-
     private final LoopContext context;
     private final Clients clients;
     private final BrokerClock clock;
@@ -54,6 +53,8 @@ public final class MqttLoop {
     private final OutboundMessage outbound = new OutboundMessage();
     private @Nullable Nuid nuid;
     private long heldBytes;
+    private final HeapAllowance ofQueued = new HeapAllowance(HeapPlan.MQTT_DELIVERIES, queuedBytes::get);
+    private final HeapAllowance ofHeld = new HeapAllowance(HeapPlan.MQTT_DELIVERIES, () -> heldBytes);
 
     /** Wraps one of {@code loopCount} event loops. */
     public MqttLoop(
@@ -68,7 +69,9 @@ public final class MqttLoop {
         this.clients = clients;
         this.clock = clock;
         this.options = options;
-        this.bytesMax = Runtime.getRuntime().maxMemory() / HEAP_SHARE / loopCount;
+        this.bytesMax = HeapPlan.MQTT_DELIVERIES.limit() / loopCount;
+        ofQueued.countIn(clients.accounts().heap());
+        ofHeld.countIn(clients.accounts().heap());
     }
 
     /** Runs {@code task} on the loop. Any thread. */
@@ -83,7 +86,7 @@ public final class MqttLoop {
     public boolean offer(Message message, DeliveryBatch batch, Consumer<MessageSnapshot> receiver) {
         Transfer transfer = transfers.at(batch.index());
         long queued = queuedBytes.get() + transfer.bytes;
-        if (queued > STALL_BYTES) {
+        if (queued > STALL_BYTES || !ofQueued.allows(queued)) {
             batch.askToStall(STALL_NANOS);
         }
         if (queued > bytesMax) {
@@ -153,7 +156,7 @@ public final class MqttLoop {
 
     /** Whether these messages exceed their share of the heap. */
     public boolean holdsTooMuch() {
-        return heldBytes > bytesMax;
+        return heldBytes > bytesMax || !ofHeld.allows(heldBytes);
     }
 
     /** A new unique token. */

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.stream.core.KeptMemory;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +16,15 @@ public final class AccountResources {
     private final StorageUsage server;
     private final AccountTotals totals;
     private final AtomicInteger consumers = new AtomicInteger();
-    private final KeptMemory keptMemory = new KeptMemory();
+    private final KeptMemory keptMemory;
     private volatile JetStreamAccountOptions limits;
     private volatile @Nullable RemainingLimits share;
 
     /** A bit for each number of replicas that has no tier, so that no tier name is built for each message. */
     private volatile int missingTiers;
 
-    public AccountResources(JetStreamAccountOptions limits, StorageUsage server) {
+    public AccountResources(JetStreamAccountOptions limits, StorageUsage server, HeapBudget heap) {
+        this.keptMemory = new KeptMemory(heap);
         this.limits = limits;
         this.missingTiers = missingTiersOf(limits);
         this.server = server;

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jetstream.engine.log;
 
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -18,9 +21,15 @@ public final class BacklogSpace {
     private byte[] scratch = {};
     private long bytes;
     private int backlogs;
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.WAITING_PUBLISHES, () -> bytes);
 
     public BacklogSpace(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /** Makes it share the heap with the other uses of {@code budget}. */
+    public void countIn(HeapBudget budget) {
+        allowance.countIn(budget);
     }
 
     byte[] takeChunk() {
@@ -58,7 +67,7 @@ public final class BacklogSpace {
 
     /** Whether publishers have to pause. */
     boolean isCrowded() {
-        return bytes > Math.min(CROWDED_BYTES, bytesMax / 2);
+        return bytes > Math.min(CROWDED_BYTES, bytesMax / 2) || !allowance.allows(bytes);
     }
 
     /** Whether messages have to be rejected. */

@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.stream.batch;
 
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -9,23 +12,26 @@ public final class BatchQuota {
     private static final int FAST_PER_STREAM = 1_000;
     private static final int FAST_TOTAL = 50_000;
 
-    /** Staged messages may use this fraction (one nth) of the heap. */
-    private static final int HEAP_PART = 8;
-
     private final AtomicInteger atomicBatches = new AtomicInteger();
     private final AtomicInteger fastBatches = new AtomicInteger();
     private final AtomicLong stagedBytes = new AtomicLong();
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.ATOMIC_BATCHES, stagedBytes::get);
     private final long stagedBytesMax;
     private volatile JetStreamBatchOptions options;
 
     /** Creates a quota with the limits of the configuration. */
     public BatchQuota(JetStreamBatchOptions options) {
-        this(options, Runtime.getRuntime().maxMemory() / HEAP_PART);
+        this(options, HeapPlan.ATOMIC_BATCHES.limit());
     }
 
     BatchQuota(JetStreamBatchOptions options, long stagedBytesMax) {
         this.options = options;
         this.stagedBytesMax = stagedBytesMax;
+    }
+
+    /** Makes it share the heap with the other uses of {@code budget}. */
+    public void countIn(HeapBudget budget) {
+        allowance.countIn(budget);
     }
 
     /** Applies new limits; open batches continue. */
@@ -74,7 +80,8 @@ public final class BatchQuota {
 
     /** Tries to reserve {@code bytes} for staging. Must be paired with {@link #release}. */
     boolean reserve(long bytes) {
-        if (stagedBytes.addAndGet(bytes) > stagedBytesMax) {
+        long staged = stagedBytes.addAndGet(bytes);
+        if (staged > stagedBytesMax || !allowance.allows(staged)) {
             stagedBytes.addAndGet(-bytes);
             return false;
         }

@@ -125,7 +125,7 @@ public interface StreamHost {
 
     /** The memory for the copies of messages that consumers keep; by default each caller has its own. */
     default KeptMemory keptMemory() {
-        return new KeptMemory();
+        return new KeptMemory(heap());
     }
 
     /** The broker's budget; by default each caller has its own. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -168,7 +169,7 @@ final class ForeignIndex {
         private static final int PAGE = 2048;
 
         /** About a tenth of the heap. An archive comes from a client, and may scatter its sequences on purpose. */
-        private static final long PAGES_MAX = Runtime.getRuntime().maxMemory() / 4_096;
+        private static final long PAGES_MAX = HeapPlan.foreignSequences() / 512;
 
         private final Map<Long, BitSet> pages = new HashMap<>();
 

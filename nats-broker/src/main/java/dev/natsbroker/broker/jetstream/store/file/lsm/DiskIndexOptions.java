@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file.lsm;
 
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -18,7 +18,7 @@ public record DiskIndexOptions(long memoryBytes, int pageBytes, int idsPerPart, 
 
     /** A third of the heap and at most 256 MiB, pages of 4 KiB, and parts of 16,384 ids. */
     public static final DiskIndexOptions DEFAULT = new DiskIndexOptions(
-            Math.max(MEMORY_MIN, Math.min(MEMORY_MAX, ProcessMemory.heapMax() / 3)),
+            Math.max(MEMORY_MIN, Math.min(MEMORY_MAX, HeapPlan.KEY_INDEXES.limit())),
             4 << 10,
             1 << 14,
             ThreadLocalRandom.current().nextLong());

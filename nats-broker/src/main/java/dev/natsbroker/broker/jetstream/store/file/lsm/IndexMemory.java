@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.jetstream.store.file.lsm;
 
 import dev.natsbroker.broker.disk.SideBySide;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,11 +29,20 @@ public final class IndexMemory {
     private final PageCache pages;
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicLong segmentBytes = new AtomicLong();
-    private final long segmentBytesMax = ProcessMemory.heapMax() / 4;
+    private final long segmentBytesMax = HeapPlan.SEGMENT_INDEXES.limit();
+    private final HeapAllowance ofTables = new HeapAllowance(HeapPlan.KEY_INDEXES, usedBytes::get);
+    private final HeapAllowance ofSegments = new HeapAllowance(HeapPlan.SEGMENT_INDEXES, segmentBytes::get);
 
     public IndexMemory(DiskIndexOptions options) {
         this.options = options;
         this.pages = new PageCache(options.memoryBytes() / 2);
+    }
+
+    /** Makes it share the heap with the other uses of {@code budget}. */
+    public void countIn(HeapBudget budget) {
+        ofTables.countIn(budget);
+        ofSegments.countIn(budget);
+        pages.countIn(budget);
     }
 
     public DiskIndexOptions options() {
@@ -61,7 +72,7 @@ public final class IndexMemory {
 
     /** Whether those of all streams exceed that. */
     public boolean hasTooManySegmentBytes() {
-        return segmentBytes.get() > segmentBytesMax;
+        return segmentBytes.get() > segmentBytesMax || !ofSegments.allows(segmentBytes.get());
     }
 
     PageCache pages() {
@@ -97,7 +108,8 @@ public final class IndexMemory {
                 reported = bytes;
             }
             long budget = options.memoryBytes();
-            return bytes <= budget / LEAST_SHARE || bytes <= limit && usedBytes.get() <= budget / 2;
+            return bytes <= budget / LEAST_SHARE
+                    || bytes <= limit && usedBytes.get() <= budget / 2 && ofTables.allows(usedBytes.get());
         }
 
         /** Records that the table is gone. */

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file.lsm;
 
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,9 +24,15 @@ final class PageCache {
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Cached> cached = new ArrayDeque<>();
     private volatile long bytes;
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.KEY_INDEXES, () -> bytes);
 
     PageCache(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /** Makes it share the heap with the other uses of {@code budget}. */
+    void countIn(HeapBudget budget) {
+        allowance.countIn(budget);
     }
 
     /**
@@ -40,7 +49,7 @@ final class PageCache {
     private void admit(Cached page, byte[] content) {
         if (lock.tryLock()) {
             try {
-                evictDownTo(bytesMax - page.bytes());
+                evictDownTo(Math.max(0, Math.min(bytesMax, allowance.room()) - page.bytes()));
                 page.slots()[page.slot()] = content;
                 cached.add(page);
                 bytes += page.bytes();

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ public final class Segments {
     /** The subjects of a segment stay in memory if there are no more than this. */
     private static final int RESIDENT_SUBJECTS = 512;
 
-    /** The indexes of one stream take at most this part of the heap, and this part of that while all streams together have too much. */
-    private static final int HEAP_PART = 8;
+    /** The indexes of one stream take only this part of their limit while all streams together have too much. */
+    private static final int CROWDED_PART = 8;
 
     /** A smaller index is not worth a segment. */
     private static final long SEALED_COST_MIN = 256 << 10;
@@ -36,7 +36,7 @@ public final class Segments {
     private static final long REPORT_STEP = 16 << 10;
 
     private final IndexMemory memory;
-    private final long newestCostMax = ProcessMemory.heapMax() / HEAP_PART / 2;
+    private final long newestCostMax = HeapPlan.indexesOfOneStream() / 2;
     private final StoreContext context;
 
     private final long indexBytesMax;
@@ -55,7 +55,7 @@ public final class Segments {
         this.memory = memory;
         this.context = context;
 
-        this.indexBytesMax = Math.min(indexBytesMax, ProcessMemory.heapMax() / HEAP_PART);
+        this.indexBytesMax = Math.min(indexBytesMax, HeapPlan.indexesOfOneStream());
     }
 
     int size() {
@@ -320,7 +320,7 @@ public final class Segments {
 
     private void evict(Segment keep) {
         report();
-        while (loadedBytes > (memory.hasTooManySegmentBytes() ? indexBytesMax / HEAP_PART : indexBytesMax)) {
+        while (loadedBytes > (memory.hasTooManySegmentBytes() ? indexBytesMax / CROWDED_PART : indexBytesMax)) {
             Segment oldest = null;
             for (Segment segment : list) {
                 if (isEvictable(segment) && segment != keep && (oldest == null || segment.used < oldest.used)) {

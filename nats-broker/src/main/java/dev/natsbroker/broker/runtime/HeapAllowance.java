@@ -1,0 +1,60 @@
+package dev.natsbroker.broker.runtime;
+
+import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a cache or a queue whether the other uses of the heap leave it room; see {@link HeapPlan}. Its holder checks its own limit, and counts its own
+ * bytes, so a message writes to nothing that all threads share. Thread-safe.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public final class HeapAllowance {
+    /** The uses are not added up again for a smaller change. */
+    private static final long STEP_BYTES = 64 << 10;
+
+    private final HeapPlan use;
+    private final LongSupplier held;
+    private volatile @Nullable HeapBudget budget;
+    private volatile long lastAllowed;
+
+    /** @param held is called on any thread, and may be a little behind */
+    public HeapAllowance(HeapPlan use, LongSupplier held) {
+        this.use = use;
+        this.held = held;
+    }
+
+    /** From now on it shares the heap with that budget's other uses. Idempotent; called by the holder's thread. */
+    public void countIn(HeapBudget shared) {
+        if (budget == null) {
+            shared.register(this);
+            budget = shared;
+        }
+    }
+
+    /** Whether the holder may have {@code bytes} in all. */
+    public boolean allows(long bytes) {
+        if (bytes < STEP_BYTES || Math.abs(bytes - lastAllowed) < STEP_BYTES) {
+            return true;
+        }
+        boolean fits = bytes <= room();
+        lastAllowed = fits ? bytes : 0;
+        return fits;
+    }
+
+    /** The most that the holder may have now. */
+    public long room() {
+        HeapBudget shared = budget;
+        return shared == null ? Long.MAX_VALUE : shared.roomFor(this);
+    }
+
+    HeapPlan use() {
+        return use;
+    }
+
+    long held() {
+        return held.getAsLong();
+    }
+}

@@ -1,0 +1,100 @@
+package dev.natsbroker.broker.runtime;
+
+import org.apiguardian.api.API;
+
+/**
+ * All shares of the heap. What clients keep for as long as they like counts in the {@link HeapBudget}. Caches and messages in transit are the constants
+ * here. Each is sure of a small part of its limit, and these parts, the budget and the closed clients add up to less than the heap. The rest of its
+ * limit it gets only {@linkplain HeapAllowance while the others leave room}.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
+public enum HeapPlan {
+    KEY_INDEXES(3, true),
+    SEGMENT_INDEXES(4, true),
+    CACHED_RECEIVERS(8, true),
+    RESTORES(4, false),
+    ATOMIC_BATCHES(8, false),
+    API_REQUESTS(16, false),
+    /** The limit is that of one queue of a lane. */
+    WAITING_PUBLISHES(8, false),
+    /** The limit is that for the way to the event loops, and again for the wait for clients. */
+    MQTT_DELIVERIES(8, false);
+
+    /** The heap that an idle server needs. */
+    private static final long IDLE_BYTES = 16L << 20;
+
+    private static final int ASSURED_PART = 16;
+
+    private final int part;
+    private final boolean isCache;
+
+    HeapPlan(int part, boolean isCache) {
+        this.part = part;
+        this.isCache = isCache;
+    }
+
+    /** The most that it gets of this JVM's heap. */
+    public long limit() {
+        return ProcessMemory.heapMax() / part;
+    }
+
+    long assured(long heap) {
+        return heap / part / ASSURED_PART;
+    }
+
+    /** The sum of all uses up to which it may grow. Caches stop first, because they refuse nobody. */
+    long sumMax(long heap) {
+        long usable = Math.max(connectionCeiling(heap), heap - heap / 16 - IDLE_BYTES);
+        return isCache ? usable - heap / 8 : usable;
+    }
+
+    static long budgetLimit(long heap) {
+        return Math.max(heap / 2, heap / 3 * 2 - IDLE_BYTES);
+    }
+
+    static long budgetCeiling(long heap) {
+        return budgetLimit(heap) + heap / 16;
+    }
+
+    static long connectionCeiling(long heap) {
+        return budgetLimit(heap) + heap / 10;
+    }
+
+    /** For the names and subscriptions of closed clients. */
+    public static long closedClients() {
+        return ProcessMemory.heapMax() / 32;
+    }
+
+    /** Within the budget. */
+    public static long memoryStreams() {
+        long heap = ProcessMemory.heapMax();
+        return Math.max(heap / 4, heap / 8 * 5 - IDLE_BYTES);
+    }
+
+    /** Within the budget. */
+    public static long partialMqttPackets() {
+        return ProcessMemory.heapMax() / 4;
+    }
+
+    /** Within the budget: the copies of messages that the consumers of one account keep. */
+    public static long keptMessages() {
+        return ProcessMemory.heapMax() / 16;
+    }
+
+    /** Within {@link #SEGMENT_INDEXES}: those of one stream. They stay until a checkpoint, so it also bounds the log between two. */
+    public static long indexesOfOneStream() {
+        return SEGMENT_INDEXES.limit() / 2;
+    }
+
+    /** For the sequences of one archive or store of nats-server, while it is read. */
+    public static long foreignSequences() {
+        return RESTORES.limit() / 2;
+    }
+
+    /** For the response permits of one leaf node. */
+    public static long leafNodePermits() {
+        return ProcessMemory.heapMax() / 8;
+    }
+}
