@@ -2,7 +2,7 @@ import { BellOff, CircleHelp, LoaderCircle } from 'lucide-react';
 import { Link } from 'react-router';
 import { type Session, useSession } from '../nats';
 import { Ago, Facts, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
-import { type Finding, failures, inOrder, partitionsOf, TOPICS, verdictOf } from './findings';
+import { type Finding, failures, inOrder, joinLaggingReplicas, partitionsOf, TOPICS, verdictOf } from './findings';
 import { SilenceButton } from './SilenceButton';
 import { useFindings } from './use-findings';
 
@@ -18,7 +18,9 @@ const SEVERITIES = {
 /** The verdict and its findings. `scope` says what they cover; `errors` are those of the page's other requests. */
 export function Health({ scope, errors }: { scope: string; errors: Record<string, unknown> }) {
   const { report, error } = useFindings();
-  const findings = inOrder([...(report?.findings ?? []), ...failures({ findings: error, ...errors })]);
+  const findings = joinLaggingReplicas(
+    inOrder([...(report?.findings ?? []), ...failures({ findings: error, ...errors })]),
+  );
   const isChecking = !report && !error;
   const { tone, title } = verdictOf(findings, isChecking);
   const Icon = TONE_ICONS[tone];

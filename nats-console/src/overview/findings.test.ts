@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Finding, type Findingsz, failures, merge, verdictOf } from './findings';
+import { type Finding, type Findingsz, failures, joinLaggingReplicas, merge, problemsOf, verdictOf } from './findings';
 
 const finding = (id: string, severity: Finding['severity']) =>
   ({ id, severity, topic: 'streams', title: `${id} ${severity}` }) as Finding;
@@ -28,6 +28,35 @@ test('shows what several servers report once, at its worst', () => {
 test('names the servers that have not reported, and what was cut off', () => {
   expect(titles([page('a', [], { peers: ['frozen'] })], ['old'])).toEqual(['Not checked: old, frozen']);
   expect(titles([page('a', [], { total: 2 })])).toEqual(['Not checked: 2 more findings of a']);
+});
+
+test('takes only what a server says of itself for its problems', () => {
+  const of = (id: string, more: Partial<Finding> = {}) => ({ ...finding(id, 'problem'), server: 'a', ...more });
+  const own = [
+    of('disk'),
+    of('heap', { severity: 'warning' }),
+    of('stream', { account: 'A' }),
+    of('client', { cid: 1 }),
+  ];
+  const { findings } = merge([page('a', own), page('b', [of('cut')])], []);
+
+  expect(problemsOf({ id: 'a', name: 'a' }, findings).map(({ id }) => id)).toEqual(['disk']);
+  expect(problemsOf({ id: 'b', name: 'b' }, findings)).toEqual([]);
+});
+
+test('joins the replicas that lag on one server', () => {
+  const lagging = (stream: string, server: string) => ({
+    ...finding(stream + server, 'warning'),
+    kind: 'replica_lagging',
+    stream,
+    title: `Stream ${stream} has a lagging replica on ${server}`,
+  });
+  const others = [lagging('x', 'b'), finding('z', 'warning')];
+
+  expect(joinLaggingReplicas([lagging('x', 'a'), ...others, lagging('y', 'a')])).toMatchObject([
+    { server: 'a', title: 'Server a has lagging replicas of 2 streams', cause: 'It is behind in x, y.' },
+    ...others,
+  ]);
 });
 
 test('keeps silenced findings apart', () => {

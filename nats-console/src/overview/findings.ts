@@ -108,6 +108,38 @@ export function inOrder(findings: Finding[]): Finding[] {
     .filter(({ id }) => !seen.has(id) && seen.add(id));
 }
 
+/** The problems that a server reports about itself, not those of its streams, its clients or other servers. */
+export function problemsOf({ id, name }: { id: string; name: string }, findings: Finding[]): Finding[] {
+  return findings.filter(
+    ({ severity, reporter, server, account, cid }) =>
+      severity === 'problem' && reporter === id && server === name && !account && !cid,
+  );
+}
+
+/** Replicas that lag on one server mostly have one cause, so they make one finding, in the place of the first. */
+export function joinLaggingReplicas(findings: Finding[]): Finding[] {
+  const byServer = new Map<string, Finding[]>();
+  for (const finding of findings) {
+    const server = laggingServerOf(finding);
+    if (server) byServer.set(server, [...(byServer.get(server) ?? []), finding]);
+  }
+  return findings.flatMap((finding) => {
+    const server = laggingServerOf(finding);
+    const all = byServer.get(server) ?? [];
+    if (all.length < 2) return [finding];
+    if (finding !== all[0]) return [];
+    const { id, kind, severity, topic, remedy } = finding;
+    const title = `Server ${server} has lagging replicas of ${plural(all.length, 'stream')}`;
+    const cause = `It is behind in ${listOf(all.map((each) => each.partitioned_stream ?? each.stream ?? ''))}.`;
+    return [{ id, kind, severity, topic, server, title, cause, remedy }];
+  });
+}
+
+/** No field names it, because the leader and the replica report the same finding. */
+function laggingServerOf({ kind, title }: Finding): string {
+  return (kind === 'replica_lagging' && / replica on (\S+)/.exec(title)?.[1]) || '';
+}
+
 /** A sentence that names the partitions with a finding, unless its title names the only one. */
 export function partitionsOf({ partitions = [] }: Finding): string {
   return partitions.length > 1 ? `It affects partitions ${partitions.join(', ')}.` : '';

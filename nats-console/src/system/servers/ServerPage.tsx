@@ -27,6 +27,7 @@ import { LinksCard, serverLink } from './LinksCard';
 import { OperationsCard } from './OperationsCard';
 import { ServerBadges } from './ServerBadges';
 import { isMetaLeader, type MissingServer, type Server, type System, useSystem } from './system';
+import { useProblems } from './use-problems';
 import { VitalsCard } from './VitalsCard';
 import { certificatesOf } from './varz';
 
@@ -110,10 +111,15 @@ function Running({ server, loadedAt }: { server: Server; loadedAt: number }) {
     samples.map(({ time, value }) => ({ time, value: [value.cpu, value.mem] })),
     (values) => values.slice(-2),
   );
+  const problems = useProblems(server);
   const operations = useJsz(server).data?.answers[0]?.data.operations ?? [];
   return (
     <>
-      {server.problem && <Notice tone="bad">{server.problem}</Notice>}
+      {problems.map((problem) => (
+        <Notice key={problem} tone="bad">
+          {problem}
+        </Notice>
+      ))}
       <Stats>
         <Stat
           label="Clients"

@@ -2,6 +2,7 @@ import { Link } from 'react-router';
 import { formatCompact, formatNanos, formatRate, path, plural } from '../../ui';
 import { type Edge, layOut, NODE, type Place } from './layout';
 import { MISSING_LABELS, type System } from './system';
+import { useProblems } from './use-problems';
 
 /** The lines are SVG and the texts are HTML, so that long names are cut and links behave as everywhere. */
 export function Topology({ system }: { system: System }) {
@@ -71,7 +72,8 @@ function ServerNode({ place: { name, x, y, uplink }, system }: { place: Place; s
   const clients =
     server && `${formatCompact(server.varz.connections)} ${server.varz.connections === 1 ? 'client' : 'clients'}`;
   const role = uplink && `${uplink.kind === 'hub' ? 'Hub' : 'Leaf'} of ${uplink.from}`;
-  const trouble = missing ? MISSING_LABELS[missing.state] : server?.problem && 'Unhealthy';
+  const problems = useProblems(server);
+  const trouble = missing ? MISSING_LABELS[missing.state] : problems.length > 0 ? 'Unhealthy' : undefined;
   return (
     <Link
       to={path`/servers/${name}`}
