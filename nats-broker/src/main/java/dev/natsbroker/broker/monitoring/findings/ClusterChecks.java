@@ -141,7 +141,9 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         return inventory.reach().running().contains(server)
                 ? finding.because("Other servers hear " + server + ", but the clients of " + self()
                                 + " cannot use the streams that it leads.")
-                        .remedy("Repair the network between the two.")
+                        .remedy(
+                                "Repair the network between the two. Until then, give those streams a leader that both reach:"
+                                        + " nats stream cluster step-down STREAM --preferred THIRD_SERVER")
                 : finding.because("It hears no majority of its cluster, so it cannot tell whether " + server + " runs.")
                         .remedy("Check the network of " + self() + ", and start " + server + " if it has stopped.");
     }

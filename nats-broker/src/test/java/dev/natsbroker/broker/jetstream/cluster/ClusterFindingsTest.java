@@ -306,6 +306,7 @@ class ClusterFindingsTest {
                                     cluster.server("S2").clusterUri()));
 
             expect("S1", "Server S1 is cut off from S3", "Repair the network between the two");
+            expect("S1", "Server S1 is cut off from S3", "step-down STREAM --preferred THIRD_SERVER");
             cluster.await(
                     "no dead stream",
                     () -> remedies("S1", "").keySet().stream()
