@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.QueueRetry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,11 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
     @Override
     public boolean takesFrom(MessageSource source, boolean isForGroup) {
         return link.takesImportsFrom(source);
+    }
+
+    @Override
+    public QueueRetry queueRetry() {
+        return link.queueRetry();
     }
 
     @Override

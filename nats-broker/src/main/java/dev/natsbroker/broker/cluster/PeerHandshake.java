@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.QueueRetry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,9 @@ public final class PeerHandshake {
 
     /** The INFO field of a server that takes packs over a route, and lets none in from elsewhere. */
     public static final String TAKES_PACKS = "takes_packs";
+
+    /** The INFO or CONNECT field of a server that {@linkplain QueueRetry#COUNTED counts the hops of retries}. */
+    public static final String COUNTS_RETRIES = "counts_retries";
 
     /** The lowest protocol level that supports message tracing. */
     private static final int TRACING_LEVEL = 3;
@@ -102,6 +106,23 @@ public final class PeerHandshake {
     /** Whether the server supports message tracing. A leaf node reports this in CONNECT, all other servers in INFO. */
     public boolean takesTraces() {
         return Math.max(number("proto"), number("protocol")) >= TRACING_LEVEL && is("headers");
+    }
+
+    /**
+     * What the server knows of retries.
+     *
+     * @param knowsMark whether it knows their mark even if it does not count them
+     */
+    public QueueRetry queueRetry(boolean knowsMark) {
+        if (is(COUNTS_RETRIES)) {
+            return QueueRetry.COUNTED;
+        }
+        return knowsMark ? QueueRetry.MARKED : QueueRetry.UNKNOWN;
+    }
+
+    /** Whether the server says that it runs this implementation. */
+    public boolean isJava() {
+        return text("go").startsWith("java");
     }
 
     /** Returns a copy that advertises support for message tracing. */

@@ -17,6 +17,16 @@ public interface LinkSink extends MessageSink {
      */
     boolean takesFrom(MessageSource source, boolean isForGroup);
 
+    /** What the remote server knows of retries. */
+    default QueueRetry queueRetry() {
+        return QueueRetry.UNKNOWN;
+    }
+
+    /** Whether a message from {@code source} may use this link for a queue group that has no member left on its usual way. */
+    default boolean takesRetryFrom(MessageSource source) {
+        return false;
+    }
+
     /** Whether imported messages may use this link, which {@code source} publishes in an account that exports a stream to this link's account. */
     default boolean takesImportsFrom(MessageSource source) {
         return false;

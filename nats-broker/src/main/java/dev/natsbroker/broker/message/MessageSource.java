@@ -24,7 +24,7 @@ public final class MessageSource {
     private final boolean isHub;
     private byte @Nullable [] origin;
     private boolean hidesReply;
-    private boolean isForGroupsOnly;
+    private int retryHops;
     private boolean isImportedElsewhere;
     private boolean wantsNoResponders = true;
 
@@ -109,12 +109,17 @@ public final class MessageSource {
 
     /** Whether the current message is only for queue groups, because plain subscriptions receive it by another path. */
     public boolean isForGroupsOnly() {
-        return isForGroupsOnly;
+        return retryHops > 0;
     }
 
-    /** Sets whether the next message is only for queue groups, because plain subscriptions receive it by another path. */
-    public void forGroupsOnly(boolean only) {
-        this.isForGroupsOnly = only;
+    /** The hops that the current message has made as a {@linkplain QueueRetry retry}. */
+    public int retryHops() {
+        return retryHops;
+    }
+
+    /** Sets the hops that the next message has made as a {@linkplain QueueRetry retry}. */
+    public void retryHops(int hops) {
+        this.retryHops = hops;
     }
 
     /** Whether another server takes the current message through the service imports: behind routes and gateways, the publisher's. */

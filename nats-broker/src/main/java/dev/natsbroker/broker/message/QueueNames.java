@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.message;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -7,8 +8,18 @@ import java.util.Arrays;
  * for successive messages; owned by one thread.
  */
 public final class QueueNames {
+    /** Begins the name of the group in which the servers of a leaf node cluster announce their service imports. */
+    public static final String IMPORT_GROUP = "$IMPORT.";
+
+    private static final byte[] IMPORT_GROUP_BYTES = IMPORT_GROUP.getBytes(StandardCharsets.US_ASCII);
+
     private byte[][] names = new byte[4][];
     private int count;
+
+    /** Whether {@code queue} is an {@link #IMPORT_GROUP}. */
+    public static boolean isImportGroup(byte[] queue) {
+        return Arrays.mismatch(queue, IMPORT_GROUP_BYTES) == IMPORT_GROUP_BYTES.length;
+    }
 
     /** Removes all names. */
     public void clear() {

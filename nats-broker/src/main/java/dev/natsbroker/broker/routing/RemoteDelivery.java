@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.Matches;
@@ -41,6 +42,7 @@ final class RemoteDelivery {
     private final Router router;
     private final DeliveryBatch batch;
     private final RandomGenerator random;
+    private final RetryChoice retries;
     /** Reused for each message; the first {@link #used} elements are in use. */
     private final List<Departure> departures = new ArrayList<>();
 
@@ -56,6 +58,7 @@ final class RemoteDelivery {
         this.router = router;
         this.batch = batch;
         this.random = random;
+        this.retries = new RetryChoice(batch, random);
     }
 
     /**
@@ -80,7 +83,7 @@ final class RemoteDelivery {
 
         for (int g = 0, n = matches.groupCount(); g < n; g++) {
             if (source.isFor(matches.queue(g))) {
-                offerToGroup(message, matches, g, source);
+                serveGroup(message, matches, g, source);
             }
         }
         depart(message, source, marks);
@@ -179,23 +182,32 @@ final class RemoteDelivery {
         return isTaken;
     }
 
+    /** A consumer's message that is denied here is not retried, because its consumer is told of the denial. */
+    private void serveGroup(Message message, Matches<Subscription> matches, int group, MessageSource source) {
+        long denials = batch.denials();
+        if (offerToGroup(message, matches, group, source) || (batch.denials() != denials && message.awaitsAck())) {
+            return;
+        }
+        LinkSink link = retries.linkFor(message, matches, group, source);
+        if (link == null) {
+            offerTooLarge(message, matches, group, source);
+        } else {
+            departureTo(link).queues.add(matches.queue(group));
+        }
+    }
+
     /** Offers the message to the members, nearest first, until one accepts it; a remote server always accepts. */
-    private void offerToGroup(Message message, Matches<Subscription> matches, int group, MessageSource source) {
+    private boolean offerToGroup(Message message, Matches<Subscription> matches, int group, MessageSource source) {
         if (matches.groupSize(group) == 1) {
             Subscription only = matches.member(group, 0);
-            if (distance(only, source) < OUT_OF_REACH) {
-                offerMember(message, only, matches.queue(group));
-            }
-            return;
+            return distance(only, source) < OUT_OF_REACH && offerMember(message, only, matches, group, source);
         }
         boolean isServed = SystemQueue.isNamedBy(matches.queue(group)) && offerHere(message, matches, group, source);
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
             int weight = weightAt(distance, message, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);
         }
-        if (!isServed) {
-            offerTooLarge(message, matches, group, source);
-        }
+        return isServed;
     }
 
     /** If the message is too large for the links of all members, one of them gets it nevertheless, to report that. */
@@ -205,7 +217,7 @@ final class RemoteDelivery {
             if (member.sink() instanceof LinkSink link
                     && distance(member, source) < OUT_OF_REACH
                     && link.denialOf(message) == DeliveryDenial.TOO_LARGE
-                    && offerMember(message, member, matches.queue(group))) {
+                    && offerMember(message, member, matches, group, source)) {
                 return;
             }
         }
@@ -250,7 +262,8 @@ final class RemoteDelivery {
         }
         for (int i = 0; i < size; i++) {
             Subscription member = matches.member(group, (first + i) % size);
-            if (isCandidate(member, distance, message, source) && offerMember(message, member, matches.queue(group))) {
+            if (isCandidate(member, distance, message, source)
+                    && offerMember(message, member, matches, group, source)) {
                 return true;
             }
         }
@@ -263,15 +276,29 @@ final class RemoteDelivery {
                 && (!(member.sink() instanceof LinkSink link) || link.denialOf(message) == null);
     }
 
-    private boolean offerMember(Message message, Subscription member, byte[] queue) {
+    private boolean offerMember(
+            Message message, Subscription member, Matches<Subscription> matches, int group, MessageSource source) {
         if (!(member.sink() instanceof LinkSink link)) {
             return offer(message, member);
         }
-        boolean isServed = link.servesQueue(message, queue, batch);
+        byte[] queue = matches.queue(group);
+        boolean isServed = link.servesQueue(message, queue, batch) && !wouldRepeat(link, matches, source);
         if (isServed) {
             departureTo(link).queues.add(queue);
         }
         return isServed;
+    }
+
+    /** Whether the remote server would give a retry to plain subscriptions, which have the message already. */
+    private static boolean wouldRepeat(LinkSink link, Matches<Subscription> matches, MessageSource source) {
+        if (source.isForGroupsOnly() && link.queueRetry() == QueueRetry.UNKNOWN) {
+            for (int i = 0, n = matches.plainCount(); i < n; i++) {
+                if (link.equals(matches.plain(i).sink())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**
@@ -332,7 +359,14 @@ final class RemoteDelivery {
         used = 0;
     }
 
+    private static boolean isForGroupsOnly(LinkSink link, MessageSource source) {
+        return source.isForGroupsOnly() || link == source.skipped() || !link.takesFrom(source, false);
+    }
+
     private boolean forward(Message message, MessageSource source, LinkSink link, QueueNames queues) {
+        if (queues.count() > 0 && isForGroupsOnly(link, source)) {
+            link.queueRetry().mark(queues, source);
+        }
         return traced == null ? link.forward(message, source, queues, batch) : traced.forward(message, link, queues);
     }
 }

@@ -101,6 +101,10 @@ final class SimulatedClient extends ChannelInboundHandlerAdapter implements Netw
         send("UNSUB " + gone.sid() + "\r\n");
     }
 
+    void unsubscribeAfter(Listening limited, int messages) {
+        send("UNSUB " + limited.sid() + " " + messages + "\r\n");
+    }
+
     void unsubscribeFromAll() {
         List.copyOf(present).forEach(this::unsubscribe);
     }

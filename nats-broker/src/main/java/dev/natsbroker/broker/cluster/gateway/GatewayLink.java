@@ -13,6 +13,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +67,9 @@ final class GatewayLink implements LinkedSink {
     /** {@inheritDoc} Each server sends what its own clients publish; nothing passes through a cluster to a third one. */
     @Override
     public boolean takesFrom(MessageSource from, boolean isForGroup) {
-        return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY;
+        return from.kind() != ConnectionKind.ROUTE
+                && from.kind() != ConnectionKind.GATEWAY
+                && queueRetry().allowsHop(from);
     }
 
     @Override
@@ -77,6 +80,16 @@ final class GatewayLink implements LinkedSink {
     @Override
     public int rank() {
         return gateway.rank();
+    }
+
+    @Override
+    public QueueRetry queueRetry() {
+        return gateway.queueRetry();
+    }
+
+    @Override
+    public boolean takesRetryFrom(MessageSource from) {
+        return queueRetry() == QueueRetry.COUNTED;
     }
 
     @Override
@@ -99,7 +112,7 @@ final class GatewayLink implements LinkedSink {
         }
         link.begin(target, batch);
         try {
-            write(target, message, queues);
+            write(target, message, from, queues);
         } catch (OutOfMemoryError e) {
             link.outOfMemory();
             return false;
@@ -117,7 +130,7 @@ final class GatewayLink implements LinkedSink {
         }
     }
 
-    private void write(Staging target, Message message, QueueNames queues) {
+    private void write(Staging target, Message message, MessageSource from, QueueNames queues) {
         byte[] reply = replies.isEmpty() ? null : replies.get(subjectOf(message));
         if (reply != null) {
             byte[] buffer = message.subjectBuffer();
@@ -126,6 +139,10 @@ final class GatewayLink implements LinkedSink {
             message.reroute(reply, 0, reply.length);
             messages.append(target, message, queues, gateway.takesHeaders());
             message.reroute(buffer, offset, length); // restored for the next receiver
+        } else if (from.hidesReply()) { // a retry, whose reply goes to the cluster of the requester
+            GatewayReplies.restore(message);
+            messages.append(target, message, queues, gateway.takesHeaders());
+            GatewayReplies.hideAgain(message);
         } else {
             PeerMessages form = message.hasReply() && recent.hasReplyOf(message) ? requests : messages;
             form.append(target, message, queues, gateway.takesHeaders());

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerMessage;
@@ -49,6 +50,7 @@ final class InboundGateway extends Gateway {
     private List<String> advertisedUrls = List.of();
     private boolean hasConnected;
     private boolean verifiesSenders;
+    private QueueRetry queueRetry = QueueRetry.UNKNOWN;
     private volatile @Nullable PeerHandshake peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
     private byte @Nullable [] latestName;
@@ -134,6 +136,7 @@ final class InboundGateway extends Gateway {
             return;
         }
         peer = said;
+        queueRetry = said.queueRetry(false);
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways.joined(this, name, said.texts("gateway_urls"));
         introduceAgain(); // a server may have joined during the handshake
@@ -188,6 +191,7 @@ final class InboundGateway extends Gateway {
         receivers.account().traffic().countReceived(ConnectionKind.GATEWAY, 1, received.size(), batch);
         Message message =
                 verifiesSenders ? received.message() : receivers.account().withoutClaimedSender(received.message());
+        source.retryHops(queueRetry.hopsOf(received.queues()));
         source.hidesReply(message.hasReply() && GatewayReplies.hide(message, receivers.account(), gateways.replies()));
         if (GatewayReplies.isReply(message)) {
             publishReply(message, receivers);

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerInterest;
@@ -26,6 +27,7 @@ final class OutboundGateway extends Gateway {
     private final UnknownAccounts unknown = new UnknownAccounts(connection);
     private volatile @Nullable PeerHandshake peer;
     private volatile boolean takesHeaders;
+    private volatile QueueRetry queueRetry = QueueRetry.UNKNOWN;
     private volatile int rank;
 
     OutboundGateway(PeerConnection connection, Gateways gateways, RemoteCluster cluster) {
@@ -87,6 +89,7 @@ final class OutboundGateway extends Gateway {
                                     + " does not offer gateway_iom, and receives only the subjects that it announces: update its servers");
         }
         takesHeaders = said.is("headers");
+        queueRetry = said.queueRetry(false);
         peer = said;
         ServerLogin login = cluster.url().login() == null
                 ? gateways.options().login()
@@ -185,6 +188,10 @@ final class OutboundGateway extends Gateway {
     /** Whether the remote server supports headers. */
     boolean takesHeaders() {
         return takesHeaders;
+    }
+
+    QueueRetry queueRetry() {
+        return queueRetry;
     }
 
     TracedConnection traced() {

@@ -237,6 +237,10 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         useIdentity(user, account);
         PermissionOptions allowed = announced == null ? PermissionOptions.allowAll() : announced.options();
         SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
+        // Such a leaf node is not told that it may not publish, so it must not be invited to return messages.
+        boolean mayOnlyRespond = announced != null
+                && announced.responses() != null
+                && allowed.publish().allow() == null;
         boolean isExtended = nodes.extension().agrees(said, account);
         connection.send(JetStreamExtension.addTo(introduction(), isExtended)
                 .with("connect_info", true)
@@ -244,6 +248,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 .with("acc_is_sys", account.isSystem())
                 .with("import", allowed.subscribe())
                 .with("export", allowed.publish())
+                .with(PeerHandshake.COUNTS_RETRIES, !mayOnlyRespond)
                 .line("INFO"));
         establish(new LeafPeer(
                 said,

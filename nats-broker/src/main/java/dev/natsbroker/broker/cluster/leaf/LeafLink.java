@@ -6,7 +6,6 @@ import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.OversizedMessages;
 import dev.natsbroker.broker.cluster.PeerMessages;
-import dev.natsbroker.broker.cluster.QueueRetry;
 import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
@@ -18,6 +17,8 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.QueueRetry;
+import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerInterest;
@@ -56,6 +57,7 @@ final class LeafLink implements LinkedSink {
     private final @Nullable MappedReplies replies;
 
     private final boolean takesHeaders;
+    private final QueueRetry queueRetry;
     private final LeafInterest announced;
     private final RemoteLimits limits;
 
@@ -73,6 +75,9 @@ final class LeafLink implements LinkedSink {
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
+        // Up to 0.6.0, only the limits in a CONNECT tell this implementation from nats-server.
+        this.queueRetry =
+                peer.info().queueRetry(peer.info().isJava() || peer.info().number(RemoteLimits.LINE_FIELD) > 0);
         this.limits = new RemoteLimits(peer.info(), node.nodes.learnedLimits().of(peer), node.maxControlLine());
         this.announced = new LeafInterest(peer, link, this::counts, importGroup());
     }
@@ -96,7 +101,8 @@ final class LeafLink implements LinkedSink {
         if (id == null) {
             return LeafInterest.UNKNOWN_GROUP;
         }
-        String name = "$IMPORT." + node.cluster() + "." + peer.account().name();
+        String name =
+                QueueNames.IMPORT_GROUP + node.cluster() + "." + peer.account().name();
         return (id.isEmpty() ? name : name + '-' + id).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -143,6 +149,18 @@ final class LeafLink implements LinkedSink {
         }
         // A message from another server of this cluster is sent to the hub by that server.
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !from.isHub();
+    }
+
+    @Override
+    public QueueRetry queueRetry() {
+        return queueRetry;
+    }
+
+    /** {@inheritDoc} A retry that comes over a route may be from a hub, whose messages must not reach another hub. */
+    @Override
+    public boolean takesRetryFrom(MessageSource from) {
+        boolean isOfThisCluster = from.kind() == ConnectionKind.ROUTE && !from.isForGroupsOnly();
+        return queueRetry == QueueRetry.COUNTED && (from.skipped() == this || (peer.isHub() && isOfThisCluster));
     }
 
     @Override
@@ -207,9 +225,6 @@ final class LeafLink implements LinkedSink {
         if (!link.hasSpace(target, batch)) {
             return false;
         }
-        if (from.isForGroupsOnly()) {
-            QueueRetry.mark(queues);
-        }
         peer.rules().sending(message);
         link.begin(target, batch);
         try {
@@ -270,10 +285,9 @@ final class LeafLink implements LinkedSink {
                 return;
             }
         }
-        boolean isRetry = QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info());
-        source.forGroupsOnly(isRetry);
+        source.retryHops(queueRetry.hopsOf(arrivedQueues));
         byte[] importGroup = announced.importGroup();
-        source.importedElsewhere(importGroup == null ? isRetry : !arrivedQueues.contains(importGroup));
+        source.importedElsewhere(importGroup == null ? source.isForGroupsOnly() : !arrivedQueues.contains(importGroup));
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
         if (trace == null) {
@@ -301,14 +315,19 @@ final class LeafLink implements LinkedSink {
         }
         Message admitted = goesOn ? node.admit(message, peer.account()) : null;
         if (admitted != null) {
-            Message verified = peer.account().verifiesSenders() ? node.withSender(admitted, router) : admitted;
+            Message verified = peer.account().verifiesSenders() ? withSender(admitted, router) : admitted;
             router.publish(verified, receivers, isMapped ? sourceOfMapped() : source, trace);
         }
     }
 
+    /** A retry may be another user's message that comes back, which must not get the name of the leaf node's user. */
+    private Message withSender(Message message, Router router) {
+        return source.isForGroupsOnly() ? SenderHeader.removeFrom(message) : node.withSender(message, router);
+    }
+
     private MessageSource sourceOfMapped() {
         MessageSource chosen = source.isImportedElsewhere() ? mappedPlainSource : mappedSource;
-        chosen.forGroupsOnly(source.isForGroupsOnly());
+        chosen.retryHops(source.retryHops());
         return chosen;
     }
 

@@ -302,6 +302,8 @@ public final class LeafNodes implements AutoCloseable {
                 .with("cluster", clusterOrServer())
                 .with("headers", info.is("headers"))
                 .with("jetstream", info.is("jetstream"))
+                .with("go", info.text("go"))
+                .with(PeerHandshake.COUNTS_RETRIES, true)
                 .with("protocol", info.number("proto"));
     }
 

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.OversizedMessages;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerMessages;
-import dev.natsbroker.broker.cluster.QueueRetry;
 import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
@@ -21,6 +20,7 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.PackReader;
 import dev.natsbroker.broker.message.PackSink;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerMessage;
@@ -49,7 +49,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
     private final RemoteInterest remote;
     private final MessageSource source;
     private final QueueNames arrivedQueues;
-    private final boolean supportsQueueRetry;
+    private final QueueRetry queueRetry;
     private final boolean leavesMappedGroups;
     private final boolean verifiesSenders;
     private final boolean takesPacks;
@@ -68,7 +68,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         this.arrivedQueues = route.connection().queues();
         this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, arrivedQueues);
         PeerHandshake said = route.peer();
-        this.supportsQueueRetry = said != null && QueueRetry.isKnownTo(said);
+        this.queueRetry = said == null ? QueueRetry.UNKNOWN : said.queueRetry(said.isJava());
         this.leavesMappedGroups = said != null && said.is(RouteChecks.IMPORT_GROUP_FIELD);
         this.verifiesSenders = said != null && said.is(PeerHandshake.VERIFIES_SENDERS);
         this.takesPacks = said != null && said.is(PeerHandshake.TAKES_PACKS);
@@ -107,12 +107,25 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
     /** The cluster is a full mesh, so a message crosses at most one route, unless a queue member has unsubscribed meanwhile. */
     @Override
     public boolean takesFrom(MessageSource from, boolean isForGroup) {
+        if (!queueRetry.allowsHop(from)) {
+            return false;
+        }
         if (from.isHub()) {
             // Each server of a leaf node cluster has its own connection to the hub, which names the groups of an
             // unmapped message.
             return isForGroup && from.queues() == null && leavesMappedGroups;
         }
         return from.kind() != ConnectionKind.ROUTE || isForGroup;
+    }
+
+    @Override
+    public QueueRetry queueRetry() {
+        return queueRetry;
+    }
+
+    @Override
+    public boolean takesRetryFrom(MessageSource from) {
+        return queueRetry != QueueRetry.UNKNOWN;
     }
 
     @Override
@@ -161,9 +174,6 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
     private void write(Staging target, Message message, MessageSource from, QueueNames queues) {
         if (from.hidesReply()) {
             GatewayReplies.restore(message);
-        }
-        if ((from.kind() == ConnectionKind.ROUTE || from.isHub()) && supportsQueueRetry) {
-            QueueRetry.mark(queues);
         }
         byte[] origin = from.origin();
         PeerMessages form = origin != null && route.takesOrigins() ? messagesFrom(origin) : messages;
@@ -218,7 +228,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         } else {
             source.origin(null);
         }
-        source.forGroupsOnly(supportsQueueRetry && QueueRetry.isMarked(arrivedQueues));
+        source.retryHops(queueRetry.hopsOf(arrivedQueues));
         Message shown = verifiesSenders ? message.message() : account.withoutClaimedSender(message.message());
         source.hidesReply(shown.hasReply() && GatewayReplies.hide(shown, account, route.gatewayReplies()));
         if (GatewayReplies.isReply(shown)) {
@@ -236,7 +246,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         route.connection().countReceived(packed.count(), packed.bodyBytes());
         account.traffic().countReceived(ConnectionKind.ROUTE, packed.count(), packed.bodyBytes(), router.batch());
         source.origin(null);
-        source.forGroupsOnly(false);
+        source.retryHops(0);
         source.hidesReply(false);
         if (GatewayReplies.isReply(pack)) {
             GatewayReplies.arrive(pack);

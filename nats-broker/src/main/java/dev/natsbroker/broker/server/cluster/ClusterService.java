@@ -177,6 +177,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 .with("go", "java" + Runtime.version().feature())
                 .with(PeerHandshake.VERIFIES_SENDERS, true)
                 .with(PeerHandshake.TAKES_PACKS, true)
+                .with(PeerHandshake.COUNTS_RETRIES, true)
                 .withAlways("headers", !options.limits().noHeaderSupport())
                 .with("max_payload", options.limits().maxPayloadBytes());
     }
