@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.natsbroker.broker.runtime.Sweep;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Servers that are connected in all ways, and clients at each of them, do what chance says: see {@link Simulation}.
@@ -25,6 +27,11 @@ class RandomNetworkTest {
                     .as("the history of seed %d, the second time", seed)
                     .isEqualTo(history);
         }
+    }
+
+    @Test
+    void shouldKeepTheSitesOfAFleetApartWhenAnotherClusterReturnsAMessage() {
+        assertThatNoException().isThrownBy(() -> run(94));
     }
 
     private static long run(long seed) {

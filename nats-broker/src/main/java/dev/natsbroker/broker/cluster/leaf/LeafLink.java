@@ -145,10 +145,16 @@ final class LeafLink implements LinkedSink {
     public boolean takesFrom(MessageSource from, boolean isForGroup) {
         if (!peer.isHub()) {
             byte[] cluster = from.origin();
-            return cluster == null || !Arrays.equals(cluster, origin);
+            return (cluster == null || !Arrays.equals(cluster, origin))
+                    && !(mayHaveLostOrigin(from) && peer.mayBeOfFleet());
         }
         // A message from another server of this cluster is sent to the hub by that server.
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !from.isHub();
+    }
+
+    /** Only routes carry the origin, so a retry that has been outside the cluster may be from any leaf node. */
+    private static boolean mayHaveLostOrigin(MessageSource from) {
+        return from.retryHops() > (from.kind() == ConnectionKind.ROUTE ? 1 : 0);
     }
 
     @Override

@@ -283,6 +283,7 @@ public final class LeafNodes implements AutoCloseable {
                 .with("auth_required", true)
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)
+                .with(LeafPeer.HAS_ROUTES, hasRoutes())
                 .with("ip", urls.isEmpty() ? "" : urls.get(0))
                 .with("ws_connect_urls", webSocketUrlsOfOthers)
                 .with(
@@ -304,6 +305,7 @@ public final class LeafNodes implements AutoCloseable {
                 .with("jetstream", info.is("jetstream"))
                 .with("go", info.text("go"))
                 .with(PeerHandshake.COUNTS_RETRIES, true)
+                .with(LeafPeer.HAS_ROUTES, hasRoutes())
                 .with("protocol", info.number("proto"));
     }
 

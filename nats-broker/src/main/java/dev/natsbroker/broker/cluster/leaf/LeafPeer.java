@@ -24,6 +24,9 @@ record LeafPeer(
         boolean isIsolated,
         LeafRules rules) {
 
+    /** The INFO or CONNECT field of a server with a cluster port. */
+    static final String HAS_ROUTES = "has_routes";
+
     private static final int CLUSTER_LENGTH_MAX = 256;
 
     /** Whether both are the same server with the same accounts, that is, a reconnect. */
@@ -32,6 +35,11 @@ record LeafPeer(
                 && cluster.equals(other.cluster)
                 && account == other.account
                 && remoteAccount.equals(other.remoteAccount);
+    }
+
+    /** Whether it may share its cluster name with sites from which it is to get no messages. */
+    boolean mayBeOfFleet() {
+        return !cluster.equals(name()) && !info.is(HAS_ROUTES);
     }
 
     /** The name of the server. */
