@@ -2,21 +2,23 @@ package dev.natsbroker.test;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.disk.ForwardingDisk;
+import dev.natsbroker.broker.disk.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disk for one run of a server. The threads of a killed server must still shut down cleanly, because the JVM keeps running; detaching the
  * disk first leaves the files as an abrupt process exit would. Thread-safe.
  */
-final class DetachableDisk implements Disk {
-    private final Disk disk;
+final class DetachableDisk extends ForwardingDisk {
     private volatile boolean isDetached;
 
     DetachableDisk(Disk disk) {
-        this.disk = disk;
+        super(disk);
     }
 
     /** Makes all further modifications fail. */
@@ -42,18 +44,25 @@ final class DetachableDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
+    public @Nullable DiskFile openUncached(Path path, int pageBytes) {
+        return null;
     }
 
     @Override
-    public boolean isDirectory(Path path) {
-        return disk.isDirectory(path);
+    public boolean link(Path existing, Path path) {
+        return false;
     }
 
     @Override
-    public List<Path> list(Path directory) throws IOException {
-        return disk.list(directory);
+    public void deleteInSteps(Path path) throws IOException {
+        delete(path);
+    }
+
+    @Override
+    public void discard(Path... paths) throws IOException {
+        for (Path path : paths) {
+            Folders.remove(this, path);
+        }
     }
 
     @Override
@@ -74,36 +83,9 @@ final class DetachableDisk implements Disk {
         disk.delete(path);
     }
 
-    @Override
-    public void syncDirectory(Path directory) throws IOException {
-        disk.syncDirectory(directory);
-    }
-
-    @Override
-    public long usableBytes(Path path) throws IOException {
-        return disk.usableBytes(path);
-    }
-
-    @Override
-    public String bootId() {
-        return disk.bootId();
-    }
-
-    @Override
-    public String attachmentId(Path path) {
-        return disk.attachmentId(path);
-    }
-
-    private final class OpenFile implements DiskFile {
-        private final DiskFile file;
-
+    private final class OpenFile extends ForwardingFile {
         OpenFile(DiskFile file) {
-            this.file = file;
-        }
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
+            super(file);
         }
 
         @Override
@@ -113,24 +95,9 @@ final class DetachableDisk implements Disk {
         }
 
         @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
         public void truncate(long size) throws IOException {
             requireAttached();
             file.truncate(size);
-        }
-
-        @Override
-        public void force() throws IOException {
-            file.force();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

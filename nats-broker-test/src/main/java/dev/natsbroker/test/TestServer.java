@@ -75,7 +75,6 @@ final class TestServer implements AutoCloseable {
         }
         Disk files = folder == null ? Disk.system() : UnsyncedDisk.INSTANCE;
         Disk store = memory == null ? files : memory;
-        // A configured directory may be shared, and is locked only on the real disk.
         boolean isOwnStore = memory != null || folder != null;
         DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new DetachableDisk(store) : null;
         disk = detachable;

@@ -134,6 +134,18 @@ public interface Disk {
         return "";
     }
 
+    /**
+     * Locks an existing directory against other servers.
+     *
+     * @return null if the files of this disk are not those of the file system
+     * @throws IOException if another server holds the lock
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default @Nullable StoreLock lock(Path directory) throws IOException {
+        return StoreLock.isInFileSystem(this, directory) ? StoreLock.take(directory) : null;
+    }
+
     /** The real disk. */
     static Disk system() {
         return SystemDisk.INSTANCE;

@@ -50,6 +50,11 @@ final class SystemDisk implements Disk {
     private SystemDisk() {}
 
     @Override
+    public StoreLock lock(Path directory) throws IOException {
+        return StoreLock.take(directory);
+    }
+
+    @Override
     public String bootId() {
         try {
             return Files.readString(BOOT_ID).strip();

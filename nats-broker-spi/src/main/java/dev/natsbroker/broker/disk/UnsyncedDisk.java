@@ -1,10 +1,9 @@
 package dev.natsbroker.broker.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The system's disk for a temporary store, which nobody reads after a power failure. It never waits for the device, so it has neither syncs nor
@@ -13,13 +12,13 @@ import org.apiguardian.api.API;
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
-public final class UnsyncedDisk implements Disk {
+public final class UnsyncedDisk extends ForwardingDisk {
     /** The only one. */
     public static final Disk INSTANCE = new UnsyncedDisk();
 
-    private final Disk disk = Disk.system();
-
-    private UnsyncedDisk() {}
+    private UnsyncedDisk() {
+        super(Disk.system());
+    }
 
     @Override
     public void syncDirectory(Path directory) {}
@@ -35,92 +34,21 @@ public final class UnsyncedDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
+    public @Nullable DiskFile openUncached(Path path, int pageBytes) {
+        return null;
     }
 
     @Override
-    public boolean isDirectory(Path path) {
-        return disk.isDirectory(path);
+    public void deleteInSteps(Path path) throws IOException {
+        delete(path);
     }
 
-    @Override
-    public List<Path> list(Path directory) throws IOException {
-        return disk.list(directory);
-    }
+    private static final class UnsyncedFile extends ForwardingFile {
+        UnsyncedFile(DiskFile file) {
+            super(file);
+        }
 
-    @Override
-    public void createDirectories(Path directory) throws IOException {
-        disk.createDirectories(directory);
-    }
-
-    @Override
-    public void move(Path from, Path to) throws IOException {
-        disk.move(from, to);
-    }
-
-    @Override
-    public boolean link(Path existing, Path path) throws IOException {
-        return disk.link(existing, path);
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-        disk.delete(path);
-    }
-
-    @Override
-    public long usableBytes(Path path) throws IOException {
-        return disk.usableBytes(path);
-    }
-
-    @Override
-    public String bootId() {
-        return disk.bootId();
-    }
-
-    @Override
-    public String attachmentId(Path path) {
-        return disk.attachmentId(path);
-    }
-
-    private record UnsyncedFile(DiskFile file) implements DiskFile {
         @Override
         public void force() {}
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
-        }
-
-        @Override
-        public void write(ByteBuffer source, long position) throws IOException {
-            file.write(source, position);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
-        public boolean isAt(Path path) {
-            return file.isAt(path);
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
-        }
-
-        @Override
-        public String toString() {
-            return file.toString();
-        }
     }
 }

@@ -5,11 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A disk whose syncs take real time, side by side as on a throttled volume, or that refuses to write. Thread-safe. */
-public final class DegradedDisk implements Disk {
+public final class DegradedDisk extends ForwardingDisk {
     /** What is wrong with a disk; it may change at any time. */
     public static final class Faults {
         public volatile Duration syncTime = Duration.ZERO;
@@ -17,11 +16,10 @@ public final class DegradedDisk implements Disk {
         public volatile Runnable beforeRead = () -> {};
     }
 
-    private final Disk disk;
     private final Faults faults;
 
     public DegradedDisk(Disk disk, Faults faults) {
-        this.disk = disk;
+        super(disk);
         this.faults = faults;
     }
 
@@ -49,6 +47,23 @@ public final class DegradedDisk implements Disk {
     }
 
     @Override
+    public byte[] read(Path path) throws IOException {
+        return openAndRead(path);
+    }
+
+    @Override
+    public void deleteInSteps(Path path) throws IOException {
+        delete(path);
+    }
+
+    @Override
+    public void discard(Path... paths) throws IOException {
+        for (Path path : paths) {
+            Folders.remove(this, path);
+        }
+    }
+
+    @Override
     public @Nullable DiskFile openUncached(Path path, int pageBytes) throws IOException {
         DiskFile file = disk.openUncached(path, pageBytes);
         return file == null ? null : new OpenFile(file);
@@ -57,11 +72,6 @@ public final class DegradedDisk implements Disk {
     @Override
     public boolean link(Path existing, Path path) throws IOException {
         return writable(disk).link(existing, path);
-    }
-
-    @Override
-    public String bootId() {
-        return disk.bootId();
     }
 
     @Override
@@ -85,31 +95,9 @@ public final class DegradedDisk implements Disk {
         writable(disk).createDirectories(directory);
     }
 
-    @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
-    }
-
-    @Override
-    public boolean isDirectory(Path path) {
-        return disk.isDirectory(path);
-    }
-
-    @Override
-    public List<Path> list(Path directory) throws IOException {
-        return disk.list(directory);
-    }
-
-    @Override
-    public long usableBytes(Path path) throws IOException {
-        return disk.usableBytes(path);
-    }
-
-    private final class OpenFile implements DiskFile {
-        private final DiskFile file;
-
+    private final class OpenFile extends ForwardingFile {
         OpenFile(DiskFile file) {
-            this.file = file;
+            super(file);
         }
 
         @Override
@@ -132,16 +120,6 @@ public final class DegradedDisk implements Disk {
         public int read(ByteBuffer target, long position) throws IOException {
             faults.beforeRead.run();
             return file.read(target, position);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

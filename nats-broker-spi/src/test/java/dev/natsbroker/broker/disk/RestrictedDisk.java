@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,19 +9,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A disk without what Windows lacks: it has no direct I/O and no boot id, and refuses to replace or delete an open file and to rename a
  * folder with one. An open file itself can be renamed, as Windows allows for the files of a {@code FileChannel}. Thread-safe.
  */
-public final class RestrictedDisk implements Disk {
-    private final Disk disk;
+public final class RestrictedDisk extends ForwardingDisk {
     private final Set<OpenFile> openFiles = ConcurrentHashMap.newKeySet();
     private final Queue<IOException> rejections = new ConcurrentLinkedQueue<>();
 
     /** Puts the restrictions on {@code disk}. */
     public RestrictedDisk(Disk disk) {
-        this.disk = disk;
+        super(disk);
     }
 
     /** All that was refused, also where the caller has carried on. */
@@ -43,6 +42,38 @@ public final class RestrictedDisk implements Disk {
     @Override
     public DiskFile openExisting(Path path) throws IOException {
         return track(path, disk.openExisting(path));
+    }
+
+    @Override
+    public byte[] read(Path path) throws IOException {
+        return openAndRead(path);
+    }
+
+    @Override
+    public @Nullable DiskFile openUncached(Path path, int pageBytes) {
+        return null;
+    }
+
+    @Override
+    public boolean link(Path existing, Path path) {
+        return false;
+    }
+
+    @Override
+    public String bootId() {
+        return "";
+    }
+
+    @Override
+    public void deleteInSteps(Path path) throws IOException {
+        delete(path);
+    }
+
+    @Override
+    public void discard(Path... paths) throws IOException {
+        for (Path path : paths) {
+            Folders.remove(this, path);
+        }
     }
 
     private DiskFile track(Path path, DiskFile file) {
@@ -78,68 +109,17 @@ public final class RestrictedDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
-    }
-
-    @Override
-    public boolean isDirectory(Path path) {
-        return disk.isDirectory(path);
-    }
-
-    @Override
-    public List<Path> list(Path directory) throws IOException {
-        return disk.list(directory);
-    }
-
-    @Override
-    public void createDirectories(Path directory) throws IOException {
-        disk.createDirectories(directory);
-    }
-
-    @Override
     public void syncDirectory(Path directory) {
         // What the system's disk does where a folder cannot be synced.
     }
 
-    @Override
-    public long usableBytes(Path path) throws IOException {
-        return disk.usableBytes(path);
-    }
-
-    private final class OpenFile implements DiskFile {
-        private final DiskFile file;
+    private final class OpenFile extends ForwardingFile {
         private final Throwable opening = new Throwable("opened here");
         private volatile Path path;
 
         OpenFile(Path path, DiskFile file) {
+            super(file);
             this.path = path;
-            this.file = file;
-        }
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
-        }
-
-        @Override
-        public void write(ByteBuffer source, long position) throws IOException {
-            file.write(source, position);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
-        public void force() throws IOException {
-            file.force();
         }
 
         @Override

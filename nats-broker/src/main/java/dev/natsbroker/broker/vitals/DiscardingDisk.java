@@ -2,13 +2,19 @@ package dev.natsbroker.broker.vitals;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Hides the {@link UndeletedFiles}, so that nobody takes one into use again before it is deleted after all. Thread-safe. */
-record DiscardingDisk(Disk disk, UndeletedFiles undeleted) implements Disk {
+final class DiscardingDisk extends ForwardingDisk {
+    private final UndeletedFiles undeleted;
+
+    DiscardingDisk(Disk disk, UndeletedFiles undeleted) {
+        super(disk);
+        this.undeleted = undeleted;
+    }
 
     @Override
     public void discard(Path... paths) {
@@ -63,55 +69,5 @@ record DiscardingDisk(Disk disk, UndeletedFiles undeleted) implements Disk {
         } else {
             disk.move(from, to);
         }
-    }
-
-    @Override
-    public @Nullable DiskFile openUncached(Path path, int pageBytes) throws IOException {
-        return disk.openUncached(path, pageBytes);
-    }
-
-    @Override
-    public DiskFile openExisting(Path path) throws IOException {
-        return disk.openExisting(path);
-    }
-
-    @Override
-    public byte[] read(Path path) throws IOException {
-        return disk.read(path);
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-        disk.delete(path);
-    }
-
-    @Override
-    public void deleteInSteps(Path path) throws IOException {
-        disk.deleteInSteps(path);
-    }
-
-    @Override
-    public void syncDirectory(Path directory) throws IOException {
-        disk.syncDirectory(directory);
-    }
-
-    @Override
-    public long usableBytes(Path path) throws IOException {
-        return disk.usableBytes(path);
-    }
-
-    @Override
-    public int sectorBytes() {
-        return disk.sectorBytes();
-    }
-
-    @Override
-    public String bootId() {
-        return disk.bootId();
-    }
-
-    @Override
-    public String attachmentId(Path path) {
-        return disk.attachmentId(path);
     }
 }

@@ -2,21 +2,21 @@ package dev.natsbroker.broker.vitals;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.ForwardingDisk;
+import dev.natsbroker.broker.disk.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the syncs, the waits and the failed writes of all files to {@link DiskVitals}: those of journals, Raft logs and checkpoints alike. Thread-safe. */
-final class TimedDisk implements Disk {
-    private final Disk disk;
+final class TimedDisk extends ForwardingDisk {
     private final SyncTimes syncs;
     private final DiskWaits waits;
     private final Runnable onFailure;
 
     TimedDisk(Disk disk, SyncTimes syncs, DiskWaits waits, Runnable onFailure) {
-        this.disk = disk;
+        super(disk);
         this.syncs = syncs;
         this.waits = waits;
         this.onFailure = onFailure;
@@ -49,11 +49,6 @@ final class TimedDisk implements Disk {
     }
 
     @Override
-    public int sectorBytes() {
-        return disk.sectorBytes();
-    }
-
-    @Override
     public DiskFile openExisting(Path path) throws IOException {
         return new TimedFile(disk.openExisting(path), false);
     }
@@ -68,69 +63,12 @@ final class TimedDisk implements Disk {
         }
     }
 
-    @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
-    }
-
-    @Override
-    public boolean isDirectory(Path path) {
-        return disk.isDirectory(path);
-    }
-
-    @Override
-    public List<Path> list(Path directory) throws IOException {
-        return disk.list(directory);
-    }
-
-    @Override
-    public void createDirectories(Path directory) throws IOException {
-        disk.createDirectories(directory);
-    }
-
-    @Override
-    public void move(Path from, Path to) throws IOException {
-        disk.move(from, to);
-    }
-
-    @Override
-    public boolean link(Path existing, Path path) throws IOException {
-        return disk.link(existing, path);
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-        disk.delete(path);
-    }
-
-    @Override
-    public void deleteInSteps(Path path) throws IOException {
-        disk.deleteInSteps(path);
-    }
-
-    @Override
-    public long usableBytes(Path path) throws IOException {
-        return disk.usableBytes(path);
-    }
-
-    @Override
-    public String bootId() {
-        return disk.bootId();
-    }
-
-    @Override
-    public String attachmentId(Path path) {
-        return disk.attachmentId(path);
-    }
-
-    private final class TimedFile implements DiskFile {
-        private final DiskFile file;
-
+    private final class TimedFile extends ForwardingFile {
         /** Whether writes wait for the device, and leave little to the sync. */
         private final boolean isDirect;
 
         TimedFile(DiskFile file, boolean isDirect) {
-            this.file = file;
+            super(file);
             this.isDirect = isDirect;
         }
 
@@ -174,31 +112,6 @@ final class TimedDisk implements Disk {
             } finally {
                 waits.end(began);
             }
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
-        public boolean isAt(Path path) {
-            return file.isAt(path);
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
-        }
-
-        @Override
-        public String toString() {
-            return file.toString();
         }
     }
 }

@@ -2,20 +2,24 @@ package dev.natsbroker.broker.budget;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.ForwardingDisk;
+import dev.natsbroker.broker.disk.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Real files whose writes and syncs are counted. It only pretends to sync and to bypass the cache, so that every machine gives the same counts. */
-final class CountingDisk implements Disk {
+final class CountingDisk extends ForwardingDisk {
     private static final long USABLE_BYTES = 100L << 30;
     private static final int PAGE_BYTES = 4096;
 
-    private final Disk real = Disk.system();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong syncs = new AtomicLong();
+
+    CountingDisk() {
+        super(Disk.system());
+    }
 
     /** Without the pages of zeros that prepare a log's files: how many there are depends on timing, and on whether a file is reused. */
     long bytesWritten() {
@@ -28,7 +32,7 @@ final class CountingDisk implements Disk {
 
     @Override
     public DiskFile open(Path path) throws IOException {
-        return new CountedFile(real.open(path));
+        return new CountedFile(disk.open(path));
     }
 
     @Override
@@ -38,42 +42,17 @@ final class CountingDisk implements Disk {
 
     @Override
     public DiskFile openExisting(Path path) throws IOException {
-        return new CountedFile(real.openExisting(path));
+        return new CountedFile(disk.openExisting(path));
     }
 
     @Override
-    public boolean exists(Path path) {
-        return real.exists(path);
+    public String bootId() {
+        return "";
     }
 
     @Override
-    public boolean isDirectory(Path path) {
-        return real.isDirectory(path);
-    }
-
-    @Override
-    public List<Path> list(Path directory) throws IOException {
-        return real.list(directory);
-    }
-
-    @Override
-    public void createDirectories(Path directory) throws IOException {
-        real.createDirectories(directory);
-    }
-
-    @Override
-    public void move(Path from, Path to) throws IOException {
-        real.move(from, to);
-    }
-
-    @Override
-    public boolean link(Path existing, Path path) throws IOException {
-        return real.link(existing, path);
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-        real.delete(path);
+    public void deleteInSteps(Path path) throws IOException {
+        delete(path);
     }
 
     @Override
@@ -86,16 +65,9 @@ final class CountingDisk implements Disk {
         return USABLE_BYTES;
     }
 
-    private final class CountedFile implements DiskFile {
-        private final DiskFile file;
-
+    private final class CountedFile extends ForwardingFile {
         CountedFile(DiskFile file) {
-            this.file = file;
-        }
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
+            super(file);
         }
 
         @Override
@@ -113,23 +85,8 @@ final class CountingDisk implements Disk {
         }
 
         @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
         public void force() {
             syncs.incrementAndGet();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

@@ -132,8 +132,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     private static JetStream open(JetStreamSetup setup, DiskVitals vitals) throws IOException {
-        StoreRoot root = StoreRoot.open(setup.disk(), setup.options().dataDirectory())
-                .through(vitals.undeleted().over(setup.disk()));
+        StoreRoot root = StoreRoot.open(vitals.undeleted().over(setup.disk()), setup.options().dataDirectory());
         StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess(setup.laneFactory().memory().budget());
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.ListenOptions;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jetstream.engine.disk.StoreLock;
+import dev.natsbroker.broker.disk.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.disk.UnsyncedDisk;
+import dev.natsbroker.broker.disk.StoreLock;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
 import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
 import java.io.IOException;
@@ -68,15 +68,7 @@ public final class StoreRoot implements AutoCloseable {
         for (Path parent : parentsOfNew) {
             disk.syncDirectory(parent);
         }
-        if (disk != Disk.system() && disk != UnsyncedDisk.INSTANCE) {
-            return new StoreRoot(disk, root, null);
-        }
-        return new StoreRoot(disk, root, StoreLock.take(root));
-    }
-
-    /** The same directory with the same lock, accessed through a wrapper of its disk. Only the system's disk itself is locked by {@link #open}. */
-    public StoreRoot through(Disk wrapper) {
-        return new StoreRoot(wrapper, root, lock);
+        return new StoreRoot(disk, root, disk.lock(root));
     }
 
     public Path path() {

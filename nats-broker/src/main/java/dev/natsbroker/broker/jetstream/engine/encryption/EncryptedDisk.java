@@ -5,26 +5,25 @@ import static dev.natsbroker.broker.jetstream.engine.encryption.SectorCipher.SEC
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.ForwardingDisk;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.FileLocks;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.SectorReports;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.Workspaces;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encrypts the content of all files of another disk. Nothing depends on a file's name, so it can be renamed and linked. Thread-safe. */
-final class EncryptedDisk implements Disk {
+final class EncryptedDisk extends ForwardingDisk {
     private static final int PAGE_CONTENT_BYTES = Workspaces.PAGE_BYTES / SECTOR_BYTES * CONTENT_BYTES;
 
-    private final Disk disk;
     private final Workspaces workspaces;
     private final FileLocks locks = new FileLocks();
     private final SectorReports reports;
 
     EncryptedDisk(Disk disk, DataKey key, ServerLog log) {
-        this.disk = disk;
+        super(disk);
         this.workspaces = new Workspaces(key);
         this.reports = new SectorReports(log);
     }
@@ -39,6 +38,11 @@ final class EncryptedDisk implements Disk {
     public DiskFile openExisting(Path path) throws IOException {
         DiskFile file = disk.openExisting(path);
         return encrypted(path, file, file);
+    }
+
+    @Override
+    public byte[] read(Path path) throws IOException {
+        return openAndRead(path);
     }
 
     @Override
@@ -70,61 +74,11 @@ final class EncryptedDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
-        return disk.exists(path);
-    }
-
-    @Override
-    public boolean isDirectory(Path path) {
-        return disk.isDirectory(path);
-    }
-
-    @Override
-    public List<Path> list(Path directory) throws IOException {
-        return disk.list(directory);
-    }
-
-    @Override
-    public void createDirectories(Path directory) throws IOException {
-        disk.createDirectories(directory);
-    }
-
-    @Override
-    public void move(Path from, Path to) throws IOException {
-        disk.move(from, to);
-    }
-
-    @Override
     public boolean link(Path existing, Path path) throws IOException {
         boolean isLinked = disk.link(existing, path);
         if (isLinked) {
             locks.linked(existing, path);
         }
         return isLinked;
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-        disk.delete(path);
-    }
-
-    @Override
-    public void deleteInSteps(Path path) throws IOException {
-        disk.deleteInSteps(path);
-    }
-
-    @Override
-    public void syncDirectory(Path directory) throws IOException {
-        disk.syncDirectory(directory);
-    }
-
-    @Override
-    public String bootId() {
-        return disk.bootId();
-    }
-
-    @Override
-    public String attachmentId(Path path) {
-        return disk.attachmentId(path);
     }
 }

@@ -7,13 +7,17 @@ import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.ForwardingDisk;
+import dev.natsbroker.broker.disk.SimulatedDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +58,28 @@ class StoreProblemsTest {
                 .isInstanceOf(BrokerStartException.class)
                 .hasMessageContaining("JetStream")
                 .hasMessageContainingAll(parts);
+    }
+
+    /** A wrapper that implements only what it must. */
+    private static Disk withDefaults(Disk disk) {
+        return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class},
+                (self, called, args) -> called.isDefault() ? InvocationHandler.invokeDefault(self, called, args) : called.invoke(disk, args));
+    }
+
+    @Test
+    void shouldRefuseASecondServerOnAWrappedDisk() throws IOException {
+        for (Disk wrapped : List.of(new ForwardingDisk(Disk.system()) {}, withDefaults(Disk.system()))) {
+            try (StoreRoot first = StoreRoot.open(wrapped, folder.resolve("jetstream"))) {
+                requireRejection(wrapped, folder, first.path() + " is in use by another server");
+            }
+        }
+    }
+
+    @Test
+    void shouldNotLockARealDirectoryForADiskInMemory() throws IOException {
+        try (StoreRoot inMemory = StoreRoot.open(new SimulatedDisk(1), folder)) {
+            assertThat(inMemory.path()).isEmptyDirectory();
+        }
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.engine.disk;
+package dev.natsbroker.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

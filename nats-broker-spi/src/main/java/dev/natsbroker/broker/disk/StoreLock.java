@@ -1,6 +1,5 @@
-package dev.natsbroker.broker.jetstream.engine.disk;
+package dev.natsbroker.broker.disk;
 
-import dev.natsbroker.broker.disk.FileIdentity;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -9,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The operating system grants the lock to the process, and releases it when <em>any</em> descriptor of the file is closed. So a second
  * broker in this JVM must not even open the file: a system property marks the directory as locked, which also works across class loaders.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class StoreLock implements AutoCloseable {
     private static final String NAME = "lock";
     private static final String TAKEN = "dev.natsbroker.store.";
@@ -62,6 +66,20 @@ public final class StoreLock implements AutoCloseable {
         return taken;
     }
 
+    /** Whether what {@code disk} creates in {@code root} appears in the file system. A disk in memory may use the path of a real directory. */
+    static boolean isInFileSystem(Disk disk, Path root) throws IOException {
+        if (!Files.isDirectory(root)) {
+            return false;
+        }
+        Path probe = root.resolve(NAME + '-' + UUID.randomUUID());
+        try {
+            disk.open(probe).close();
+            return Files.exists(probe);
+        } finally {
+            disk.delete(probe);
+        }
+    }
+
     private static LockedFile lock(Path root) throws IOException {
         Path path = root.resolve(NAME);
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -99,8 +117,7 @@ public final class StoreLock implements AutoCloseable {
     }
 
     /** The path of the locked file if that leads to it no longer, and it cannot be locked again; otherwise null. */
-    @Nullable
-    Path displaced() {
+    public @Nullable Path displaced() {
         Path path = root.resolve(NAME);
         replacing.lock();
         try {
