@@ -107,9 +107,17 @@ public final class Timers {
         runDue();
     }
 
-    /** Runs one turn of the tasks that are due. */
+    /** Runs one turn of the tasks that are due. A task that throws ends the turn, and the others get the next. */
     private void runDue() {
         pendingWakeup = null;
+        try {
+            runTurn();
+        } finally {
+            wakeForEarliest();
+        }
+    }
+
+    private void runTurn() {
         for (int done = 0; done < TURN; done++) {
             Timer next = queue.peek();
             if (next == null || next.deadlineNanos - clock.nanoTime() > 0) {
@@ -124,7 +132,6 @@ public final class Timers {
                 task.run();
             }
         }
-        wakeForEarliest();
     }
 
     private void wakeForEarliest() {

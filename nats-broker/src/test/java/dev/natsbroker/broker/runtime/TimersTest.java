@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +54,23 @@ class TimersTest {
 
         thread.lastScheduled.run();
         assertThat(ran).hasSize(300);
+    }
+
+    @Test
+    void shouldWakeForTheOtherTasksAfterOneHasThrown() {
+        SameThread thread = new SameThread();
+        Timers shared = new Timers(clock, thread);
+        shared.after(0, () -> {
+            throw new IllegalStateException("failed");
+        });
+        shared.after(0, () -> ran.add("next"));
+        Runnable first = thread.lastScheduled;
+        thread.lastScheduled = () -> {};
+
+        assertThatThrownBy(first::run).hasMessage("failed");
+        thread.lastScheduled.run();
+
+        assertThat(ran).containsExactly("next");
     }
 
     @Test

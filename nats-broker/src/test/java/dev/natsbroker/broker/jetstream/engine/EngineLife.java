@@ -380,7 +380,15 @@ final class EngineLife implements AutoCloseable {
             }
             moved |= again;
         }
+        requireWakeups();
         return moved;
+    }
+
+    /** A lane always has a timer. Moving this clock wakes it in any case, but a real clock does so only on request. */
+    private void requireWakeups() {
+        if (hosts.subList(0, hosts.size() - 1).stream().anyMatch(host -> !host.closed && host.wakeup.isCancelled())) {
+            throw new AssertionError("The timers of a lane have stopped: " + troubles);
+        }
     }
 
     /** Moves the sync thread or a background task by one step; the lanes do not learn of it yet. */
@@ -437,6 +445,7 @@ final class EngineLife implements AutoCloseable {
     /** A thread that a lane lives on, moved by hand. Timers are moved by the clock. */
     private final class SteppedHost implements LaneHost {
         private final Deque<Runnable> tasks = new ArrayDeque<>();
+        private Future<?> wakeup = new CompletableFuture<>();
         private boolean active;
         private boolean closed;
 
@@ -471,7 +480,8 @@ final class EngineLife implements AutoCloseable {
             if (delay <= 0) {
                 execute(task);
             }
-            return CompletableFuture.completedFuture(null);
+            wakeup = new CompletableFuture<>();
+            return wakeup;
         }
     }
 
