@@ -54,7 +54,7 @@ public interface Disk {
         }
     }
 
-    /** Whether a file or directory exists at {@code path}. */
+    /** Whether a file or directory exists at {@code path}. True if that cannot be told, as in a denied directory: using it then fails. */
     boolean exists(Path path);
 
     /** Whether it is a directory. */

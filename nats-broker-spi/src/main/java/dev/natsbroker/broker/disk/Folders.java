@@ -5,11 +5,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /** Recursive operations on directories. Blocks on disk I/O. */
 public final class Folders {
 
     private static final String TRASH = ".deleted-";
+    private static final Pattern OF_FILE_SYSTEM = Pattern.compile(
+            "lost\\+found|System Volume Information|\\.(snapshots?|zfs|fseventsd|TemporaryItems|Trash.*|.*-V100)");
 
     private Folders() {}
 
@@ -41,15 +45,35 @@ public final class Folders {
     /** A free name beside {@code folder} that marks a directory as deleted. */
     public static Path unusedTrash(Disk disk, Path folder, String label) {
         Path trash = folder.resolveSibling(TRASH + label);
-        for (int i = 2; disk.exists(trash) || disk.hasUndeleted(trash); i++) {
+        for (int i = 2; isListed(disk, trash) || disk.hasUndeleted(trash); i++) {
             trash = folder.resolveSibling(TRASH + label + '-' + i);
         }
         return trash;
     }
 
+    /** In a directory that is denied or failing, every name seems to exist. */
+    private static boolean isListed(Disk disk, Path path) {
+        try {
+            return disk.exists(path)
+                    && disk.list(Objects.requireNonNull(path.getParent())).contains(path);
+        } catch (IOException e) {
+            return false; // the caller meets that error when it uses the name
+        }
+    }
+
     /** Whether it has such a name. */
     public static boolean isTrash(Path path) {
         return String.valueOf(path.getFileName()).startsWith(TRASH);
+    }
+
+    /**
+     * Whether it is a directory that a file system keeps at the top of a volume, which only an administrator may enter.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static boolean isOfFileSystem(Path path) {
+        return OF_FILE_SYSTEM.matcher(String.valueOf(path.getFileName())).matches();
     }
 
     /** {@link Disk#discard} for a file that may be large, see {@link Disk#deleteInSteps}. */

@@ -165,12 +165,14 @@ final class SystemDisk implements Disk {
         return mayBe(path, BasicFileAttributes::isDirectory);
     }
 
-    /** Unlike {@link Files#exists}, it takes no error of the device for absence: the caller goes on to open the path, and gets that error. */
+    /** Unlike {@link Files#exists}, it takes no denial or error of the device for absence: the caller goes on to open the path, and gets that error. */
     private static boolean mayBe(Path path, Predicate<BasicFileAttributes> wanted) {
         try {
             return wanted.test(Files.readAttributes(path, BasicFileAttributes.class));
-        } catch (NoSuchFileException | AccessDeniedException e) {
+        } catch (NoSuchFileException e) {
             return false;
+        } catch (AccessDeniedException e) {
+            return true;
         } catch (IOException e) {
             return !Files.isSymbolicLink(path)
                     && Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent)

@@ -49,6 +49,13 @@ class SystemDiskTest {
     }
 
     @Test
+    void shouldFindANameForTrashWhereEveryLookupFails(@TempDir Path directory) {
+        Path failing = directory.resolve("x".repeat(300));
+
+        assertThat(Folders.unusedTrash(disk, failing.resolve("stream"), "1")).hasFileName(".deleted-1");
+    }
+
+    @Test
     void shouldDeleteAFileInStepsButKeepTheContentOfItsOtherName(@TempDir Path directory) throws IOException {
         byte[] bytes = new byte[(3 << 20) + 5];
         new Random(1).nextBytes(bytes);

@@ -40,7 +40,7 @@ final class BlobUses implements BlobPlacement.Owner {
         Path path;
         do {
             path = BlobFiles.path(directory, ++lastId);
-        } while (disk.exists(path));
+        } while (disk.exists(path) && disk.list(directory).contains(path)); // if that is denied, all seem to exist
         Blob blob = new Blob(lastId, path, firstSequence, disk.open(path));
         blobs.put(lastId, blob);
         hasNewNames = true;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -41,6 +42,7 @@ public final class StoreHome {
     private static boolean hasAccountOfNatsServer(Disk disk, Path dataDirectory) throws IOException {
         return disk.isDirectory(dataDirectory)
                 && disk.list(dataDirectory).stream()
+                        .filter(path -> !Folders.isOfFileSystem(path))
                         .anyMatch(account -> disk.isDirectory(account.resolve("streams"))
                                 || disk.isDirectory(account.resolve("_js_")));
     }

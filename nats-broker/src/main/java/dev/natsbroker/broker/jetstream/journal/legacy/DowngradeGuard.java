@@ -29,8 +29,8 @@ public final class DowngradeGuard {
         return file.endsWith(NAME);
     }
 
-    public static boolean exists(Disk disk, Path journals) {
-        return disk.exists(journals.resolve(LANE).resolve(NAME));
+    public static boolean exists(Disk disk, Path journals) throws IOException {
+        return disk.list(journals.resolve(LANE)).stream().anyMatch(DowngradeGuard::isAt);
     }
 
     /** Creates or repairs it, durably, on the disk without encryption. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 
 import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,9 @@ public record ForeignStore(List<ForeignFolder> streams, Map<String, ForeignFolde
     public static ForeignStore find(Disk disk, Path root, Set<String> configured, EncryptionOptions secrets)
             throws IOException {
         Map<String, Path> accounts = new TreeMap<>();
-        disk.list(root).forEach(path -> accounts.put(nameOf(path), path));
+        disk.list(root).stream()
+                .filter(path -> !Folders.isOfFileSystem(path))
+                .forEach(path -> accounts.put(nameOf(path), path));
         configured.stream()
                 .filter(name -> NESTED.matcher(name).matches())
                 .forEach(name -> accounts.put(name, root.resolve(name)));

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.NatsBroker;
@@ -20,6 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that cannot be used: the start fails with what is wrong, where, and what to do. */
 class StoreProblemsTest {
@@ -62,8 +65,12 @@ class StoreProblemsTest {
 
     /** A wrapper that implements only what it must. */
     private static Disk withDefaults(Disk disk) {
-        return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class},
-                (self, called, args) -> called.isDefault() ? InvocationHandler.invokeDefault(self, called, args) : called.invoke(disk, args));
+        return (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (self, called, args) -> called.isDefault()
+                        ? InvocationHandler.invokeDefault(self, called, args)
+                        : called.invoke(disk, args));
     }
 
     @Test
@@ -79,6 +86,36 @@ class StoreProblemsTest {
     void shouldNotLockARealDirectoryForADiskInMemory() throws IOException {
         try (StoreRoot inMemory = StoreRoot.open(new SimulatedDisk(1), folder)) {
             assertThat(inMemory.path()).isEmptyDirectory();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"accounts", "accounts/a", "accounts/a/streams", "accounts/a/streams/s", "journal"})
+    void shouldNotTakeADeniedDirectoryForAnEmptyOne(String name) throws IOException {
+        Files.createDirectories(folder.resolve("jetstream/accounts/a/streams/s/msgs"));
+        Files.createDirectories(folder.resolve("jetstream/journal/lane-0"));
+
+        whileDenied(name, () -> requireRejection(Disk.system(), folder, "no permission to use"));
+    }
+
+    @Test
+    void shouldStartBesideTheDeniedDirectoryOfAVolume() throws IOException {
+        whileDenied(
+                "lost+found",
+                () -> NatsBroker.builder().options(options(folder)).start().close());
+
+        assertThat(folder.resolve("jetstream/accounts")).isDirectory();
+    }
+
+    private void whileDenied(String name, Runnable check) throws IOException {
+        Path denied = Files.createDirectories(folder.resolve("jetstream").resolve(name));
+        try {
+            assumeTrue(
+                    denied.toFile().setExecutable(false, false) && !Files.exists(denied.resolve(".")),
+                    "permissions apply to this user");
+            check.run();
+        } finally {
+            denied.toFile().setExecutable(true);
         }
     }
 
