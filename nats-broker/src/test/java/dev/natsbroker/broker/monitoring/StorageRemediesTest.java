@@ -280,6 +280,10 @@ class StorageRemediesTest {
         stop();
         start("");
         stream("");
+        if (deleted.equals(STREAM)) {
+            expect("stream_failed", "delete the kept file");
+            Files.delete(fileIn("jetstream/journal-kept-0", ".entries"));
+        }
 
         expectWorking();
     }

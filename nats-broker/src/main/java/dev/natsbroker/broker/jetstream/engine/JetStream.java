@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.engine.disk.KeptJournal;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
 import dev.natsbroker.broker.jetstream.engine.disk.RestoredStore;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
@@ -70,6 +71,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private final long unwrittenMax;
     private volatile CompletableFuture<Void> disabling = CompletableFuture.completedFuture(null);
     private List<UnreadableStream> unreadable = List.of();
+    private List<Path> keptEntries = List.of();
     private volatile boolean isClustered;
 
     /** @param plainDisk the disk below the encryption, if there is any */
@@ -132,7 +134,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     private static JetStream open(JetStreamSetup setup, DiskVitals vitals) throws IOException {
-        StoreRoot root = StoreRoot.open(vitals.undeleted().over(setup.disk()), setup.options().dataDirectory());
+        StoreRoot root = StoreRoot.open(
+                vitals.undeleted().over(setup.disk()), setup.options().dataDirectory());
         StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess(setup.laneFactory().memory().budget());
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);
@@ -170,12 +173,13 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         }
         JetStreamRecovery recovery = new JetStreamRecovery(setup, root, logs.recovery(), stores);
         try {
-            recovery.run();
+            recovery.run(new KeptJournal(setup.disk(), root.keptJournal(), logs::recovery, setup.log()));
         } catch (IOException | RuntimeException e) {
             reserve.restore();
             throw e;
         }
         unreadable = recovery.unreadable();
+        keptEntries = KeptJournal.filesIn(setup.disk(), root.keptJournal());
         recovery.recovered().forEach(this::keepIfComplete);
         for (LaneResources lane : lanes) {
             LaneLog local = lane.local();
@@ -393,6 +397,11 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     /** The stored streams that could not be read and are not served. */
     public List<UnreadableStream> unreadable() {
         return unreadable;
+    }
+
+    /** The files with the last changes of missing streams that the operator has not given up. Asks the file system if there were any. */
+    public List<Path> keptEntries() {
+        return keptEntries.stream().filter(setup.disk()::exists).toList();
     }
 
     /** Accounts that have stored streams but are not enabled. */

@@ -1,10 +1,13 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.disk.KeptJournal;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
 import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.journal.DeletionEntry;
+import dev.natsbroker.broker.jetstream.journal.JournalLoss;
 import dev.natsbroker.broker.jetstream.journal.LogRecovery;
 import dev.natsbroker.broker.jetstream.journal.RecoveryReport;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
@@ -23,18 +26,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
  * Recovers stores: opens each stream as its last checkpoint left it, applies what the logs hold after that, and makes the result durable. Runs
  * once, on one thread, before the lanes own the streams: at the start of the server for all streams, later for those of a failed journal.
  *
- * <p>A stream that cannot be read is reported and left as it is; the others are served. A copy of the journal is kept then, because the
- * journals are reset.
+ * <p>A stream that cannot be read is reported and left as it is; the others are served. Its entries go to the {@link KeptJournal},
+ * as do those of a stream that is missing.
  */
 final class JetStreamRecovery {
     /** A recovered stream and its lane. */
@@ -44,11 +49,11 @@ final class JetStreamRecovery {
             return new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane);
         }
 
-        void endReplay(boolean journalLacksItsEnd, long unknownBytes) {
+        void endReplay(JournalLoss loss) {
             store.asset()
                     .endReplay(
-                            journalLacksItsEnd,
-                            unknownBytes,
+                            loss.lacksItsEnd(),
+                            loss.unknownBytes(),
                             definition.config().mirror() != null);
         }
     }
@@ -76,11 +81,22 @@ final class JetStreamRecovery {
      *
      * @throws IOException if the disk fails, or the journal is of another version: then nothing was changed
      */
-    void run() throws IOException {
+    void run(KeptJournal kept) throws IOException {
         boolean logsAreWhole = logs.scan();
+        kept.load();
         root.unreachable().forEach(this::leaveOut);
-        openAll(logsAreWhole);
-        replay(0, 0);
+        Set<Long> deleted = root.deletedAssets();
+        openAll(logsAreWhole, kept);
+        Map<Long, JournalLoss> keptLosses = kept.replay(assets());
+        RecoveryReport report = logs.replay(assets()::get);
+        JournalLoss loss = lossOf(logsAreWhole, 0);
+        endReplay(report, asset -> keptLosses.getOrDefault(asset, loss));
+
+        Set<Long> missing = DeletionEntry.undeleted(report.skippedAssets().keySet());
+        missing.removeAll(deleted);
+        kept.keep(missing, logs.startPosition(), loss);
+        finish();
+        kept.finish();
     }
 
     /**
@@ -96,47 +112,56 @@ final class JetStreamRecovery {
             for (Path directory : directories) {
                 opened.add(read(directory, lane, logsAreWhole));
             }
-            replay(position, acknowledged);
-        } catch (IOException | RuntimeException e) {
+            RecoveryReport report = logs.replay(assets()::get);
+            JournalLoss loss = lossOf(logsAreWhole, acknowledged);
+            endReplay(report, any -> loss);
+            logs.startBehind(position);
+            finish();
+        } catch (IOException | RuntimeException | Error e) {
             opened.forEach(each -> each.store().abandon());
             throw e;
         }
         return recovered.stream().collect(Collectors.toMap(Recovered::directory, Recovered::store));
     }
 
-    /** @param position how far the logs are known to have come */
-    private void replay(long position, long acknowledged) throws IOException {
+    private Map<Long, StoreAsset> assets() {
         Map<Long, StoreAsset> byAsset = new HashMap<>();
         opened.forEach(each -> byAsset.put(each.store().assetId(), each.store().asset()));
-        RecoveryReport report = logs.replay(byAsset::get);
-        recovered = opened.stream().map(Recovered::withReplayedDefinition).toList();
+        return byAsset;
+    }
+
+    /** Finds and reports what the replayed logs lack. */
+    private JournalLoss lossOf(boolean logsAreWhole, long acknowledged) {
         boolean isMissing = logs.isMissing();
         boolean isShort = logs.endsBefore(acknowledged);
-        recovered.forEach(each -> each.endReplay(isMissing || isShort || logs.lacksItsEnd(), logs.unknownBytes()));
         if (isShort) {
             String text =
                     "JetStream: the disk has lost changes that were acknowledged before their sync, as a sync_interval"
                             + " allows. The sequences of the streams skip ahead, so that none is used twice";
             log.refused(Level.ERROR, RefusalCause.STORE_FAILED.of(text));
         }
-        if (isMissing && !(recovered.isEmpty() && unreadable.isEmpty())) {
+        if (isMissing && !(opened.isEmpty() && unreadable.isEmpty())) {
             log.error(
                     "JetStream: the journal in " + root.journal()
                             + " is missing, but there are streams: everything written to them"
                             + " since their last checkpoint is lost. If you have it, stop the server now and restore the whole store");
         }
+        return new JournalLoss(!logsAreWhole, isMissing || isShort || logs.lacksItsEnd(), logs.unknownBytes());
+    }
+
+    private void endReplay(RecoveryReport report, LongFunction<JournalLoss> lossOfAsset) {
+        recovered = opened.stream().map(Recovered::withReplayedDefinition).toList();
+        recovered.forEach(each -> each.endReplay(lossOfAsset.apply(each.store().assetId())));
         recovered.forEach(each -> logs.startBehind(each.store().asset().highestPosition()));
-        logs.startBehind(position);
         report(report);
-        if (!unreadable.isEmpty() && report.skippedEntries() > 0) {
-            Path kept = root.keepJournal(logs.startPosition());
-            log.warn("JetStream: a copy of the journal with the entries of unreadable streams is kept in " + kept);
-        }
+    }
+
+    private void finish() throws IOException {
         logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), workers);
         startPosition = logs.startPosition();
     }
 
-    private void openAll(boolean logsAreWhole) throws IOException {
+    private void openAll(boolean logsAreWhole, KeptJournal kept) throws IOException {
         Map<Path, LaneResources> directories = new LinkedHashMap<>();
         for (Path directory : root.streams()) {
             LaneResources lane = stores.leastLoaded();
@@ -145,7 +170,7 @@ final class JetStreamRecovery {
         }
         List<CompletableFuture<?>> opening = new ArrayList<>();
         directories.forEach((directory, lane) ->
-                opening.add(CompletableFuture.runAsync(() -> open(directory, lane, logsAreWhole), workers)));
+                opening.add(CompletableFuture.runAsync(() -> open(directory, lane, logsAreWhole, kept), workers)));
         try {
             opening.forEach(CompletableFuture::join);
         } catch (CompletionException e) {
@@ -156,9 +181,9 @@ final class JetStreamRecovery {
         }
     }
 
-    private void open(Path directory, LaneResources lane, boolean logsAreWhole) {
+    private void open(Path directory, LaneResources lane, boolean logsAreWhole, KeptJournal kept) {
         try {
-            opened.add(read(directory, lane, logsAreWhole));
+            opened.add(read(directory, lane, logsAreWhole && !kept.isDamagedFor(directory)));
         } catch (UnreadableStoreException | GoJsonException e) {
             lane.streams().decrementAndGet();
             leaveOut(UnreadableStream.in(directory, String.valueOf(e.getMessage())));

@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
@@ -54,6 +56,7 @@ public final class JournalRecovery implements LogRecovery {
 
     private final List<LaneRecovery> lanes = new ArrayList<>();
     private final List<Path> foreign = new ArrayList<>();
+    private final Map<Long, Long> skippedAssets = new HashMap<>();
     private boolean scanned;
     private boolean isOfThisBoot;
     private long entries;
@@ -88,6 +91,7 @@ public final class JournalRecovery implements LogRecovery {
                         JournaledAsset target = assets.apply(asset);
                         if (target == null) {
                             skippedEntries++;
+                            skippedAssets.put(asset, position);
                         } else {
                             target.replay(type, bytes, offset, length, position);
                             entries++;
@@ -150,7 +154,7 @@ public final class JournalRecovery implements LogRecovery {
             torn += lane.tornBlocks();
             cut += lane.cutBytes();
         }
-        return new RecoveryReport(entries, skippedEntries, damages, mended, torn, cut, foreign);
+        return new RecoveryReport(entries, skippedEntries, skippedAssets, damages, mended, torn, cut, foreign);
     }
 
     @Override

@@ -2,12 +2,14 @@ package dev.natsbroker.broker.jetstream.journal;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The findings of a recovery.
  *
  * @param entries the number of entries replayed to assets
  * @param skippedEntries the number skipped because their asset does not exist
+ * @param skippedAssets the position of the last skipped entry, by asset id
  * @param damages ranges that were once durable and could not be read
  * @param mended damage that caused no loss: one line for each
  * @param tornBlocks the number of incomplete blocks: the last write before a power loss, or damage
@@ -17,13 +19,15 @@ import java.util.List;
 public record RecoveryReport(
         long entries,
         long skippedEntries,
+        Map<Long, Long> skippedAssets,
         List<Damage> damages,
         List<String> mended,
         int tornBlocks,
         long cutBytes,
         List<Path> foreignFiles) {
-    /** Makes the lists unmodifiable. */
+    /** Makes the collections unmodifiable. */
     public RecoveryReport {
+        skippedAssets = Map.copyOf(skippedAssets);
         damages = List.copyOf(damages);
         mended = List.copyOf(mended);
         foreignFiles = List.copyOf(foreignFiles);

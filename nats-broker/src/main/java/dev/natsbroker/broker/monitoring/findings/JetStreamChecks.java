@@ -11,6 +11,7 @@ import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -80,9 +81,23 @@ final class JetStreamChecks {
                 JetStreamProblems.unreadable(engine, (account, stream) -> true),
                 "Stop the server, replace the stream's directory by a backup or move it out of the store, and start the server."
                         + " If a newer version wrote it, start that version instead.");
+        ofServer(
+                missingStreams(engine.keptEntries()),
+                FindingKind.STREAM_FAILED,
+                "is missing a stream",
+                "Bring the stream's directory back and restart the server, or delete the kept file to give its changes up.");
         if (inspection.view().options().authorization().operator().resolver() == null) {
             engine.waitingAccounts().forEach(this::notServed); // a resolver fetches an account when it is needed
         }
+    }
+
+    /** Not part of the health, so that a server from which a stream was removed on purpose still gets its clients. */
+    private static List<JetStreamProblem> missingStreams(List<Path> kept) {
+        return kept.isEmpty()
+                ? List.of()
+                : List.of(JetStreamProblem.ofServer(
+                        "The last changes of streams that the start has not found are kept",
+                        kept.get(0) + (kept.size() > 1 ? " and " + (kept.size() - 1) + " more" : "")));
     }
 
     private void notServed(String account) {

@@ -172,7 +172,7 @@ public final class MemoryLogs implements LogSource {
                     }
                 }
             }
-            return new RecoveryReport(replayed, skipped, List.of(), List.of(), 0, 0, List.of());
+            return new RecoveryReport(replayed, skipped, Map.of(), List.of(), List.of(), 0, 0, List.of());
         }
 
         @Override

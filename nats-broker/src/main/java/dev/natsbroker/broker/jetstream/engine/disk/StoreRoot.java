@@ -1,14 +1,13 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.StoreLock;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
 import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -25,14 +24,13 @@ import org.jspecify.annotations.Nullable;
  *     reserve                                reserved space, freed when the disk is full
  *     .keys/store.keys, store.keys.copy      the keys of an encrypted store
  *     journal/lane-0/…                       the lanes' changes since the last checkpoint
+ *     journal-kept-0/lane-0/…                those of streams that a start has not found
  *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one directory for each file stream
  *     cluster/…                              the server's cluster data
  *     .restore/…                             unpacked archives, deleted at the next start
  * </pre>
  */
 public final class StoreRoot implements AutoCloseable {
-    private static final int COPY_BYTES = 1 << 20;
-
     private final Disk disk;
     private final Path root;
     private final @Nullable StoreLock lock;
@@ -162,33 +160,18 @@ public final class StoreRoot implements AutoCloseable {
         return found;
     }
 
-    /** Saves a copy of the journal under a name derived from {@code position}; returns its path. */
-    public Path keepJournal(long position) throws IOException {
-        Path kept = root.resolve("journal-kept-" + Long.toHexString(position));
-        for (Path lane : ownFiles().journals()) {
-            Path target = kept.resolve(lane.getFileName());
-            disk.createDirectories(target);
-            for (Path file : disk.list(lane)) {
-                copy(file, target.resolve(file.getFileName()));
-            }
-            disk.syncDirectory(target);
+    /** The asset ids of the deleted streams of which {@link #streams} will remove the leftovers. */
+    public Set<Long> deletedAssets() throws IOException {
+        Set<Long> deleted = new HashSet<>();
+        for (Path account : disk.list(root.resolve("accounts"))) {
+            deleted.addAll(StreamDirectories.deletedAssets(disk, streams(account)));
         }
-        return kept;
+        return deleted;
     }
 
-    private void copy(Path from, Path to) throws IOException {
-        ByteBuffer part = ByteBuffer.allocate(COPY_BYTES);
-        try (DiskFile source = disk.openExisting(from);
-                DiskFile target = disk.open(to)) {
-            for (long at = 0; at < source.size(); at += part.limit()) {
-                part.clear();
-                source.read(part, at);
-                part.flip();
-                target.write(part, at);
-                part.rewind();
-            }
-            target.force();
-        }
+    /** The directory of the {@link KeptJournal}. Earlier releases know this form of path, and include it when they encrypt the store. */
+    public Path keptJournal() {
+        return root.resolve("journal-kept-0").resolve("lane-0");
     }
 
     /** The usable disk space in bytes. */

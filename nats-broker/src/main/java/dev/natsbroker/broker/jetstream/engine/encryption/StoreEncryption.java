@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine.encryption;
 import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.StoreCipher;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.engine.disk.KeptJournal;
 import dev.natsbroker.broker.jetstream.engine.disk.OwnFiles;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
@@ -11,6 +12,8 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.text.NativeText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +147,7 @@ public final class StoreEncryption {
 
     /** The files get a new data key, so that the former secret and an old copy of the key file do not open them. */
     private DataKey replace(@Nullable DataKey previous, String secret) throws IOException {
+        requireAllStreams();
         StoreKeys keys = new StoreKeys(DataKey.generate(cipherAfter(previous)), true, previous);
         long needed = new StoreConversion(disk, keys, log).bytesNeeded(own);
         long usable = needed == 0 ? 0 : root.usableBytes();
@@ -155,6 +159,17 @@ public final class StoreEncryption {
         disk.delete(root.reserve());
         keyFile.write(keys, secret);
         return complete(keys, secret);
+    }
+
+    /** No key would open a stream that has missed the conversion. */
+    private void requireAllStreams() throws IOException {
+        List<Path> missing = new ArrayList<>(KeptJournal.filesIn(disk, root.keptJournal()));
+        root.unreachable().forEach(stream -> missing.add(stream.directory()));
+        if (!missing.isEmpty()) {
+            throw new IOException("The JetStream store " + root.path()
+                    + " cannot get a new key or cipher while a stream is missing: bring it back and start once with the previous"
+                    + " configuration, or give it up by deleting " + missing.get(0) + ". Nothing was changed");
+        }
     }
 
     private DataKey complete(StoreKeys keys, String secret) throws IOException {

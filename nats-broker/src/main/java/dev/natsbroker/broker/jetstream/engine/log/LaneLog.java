@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine.log;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.blob.BlobFiles;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.journal.DeletionEntry;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
@@ -95,6 +96,20 @@ public final class LaneLog implements LogListener {
         SharedLog own = current.log;
         if (own != null) {
             own.unregister(deleted);
+        }
+    }
+
+    /** Appends a {@link DeletionEntry}; completes when that is durable. */
+    public CompletableFuture<?> logDeletion(long asset) {
+        if (current.hasFailed()) {
+            return CompletableFuture.failedFuture(new IllegalStateException(failure));
+        }
+        try {
+            long position = DeletionEntry.append(current, asset);
+            log().requireSync();
+            return commits().future(position, true);
+        } catch (JournalFailedException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -139,6 +139,10 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
     @Override
     public void delete() {
         log.unregister(store.asset()); // first: no checkpoint may touch files that are gone
-        store.delete();
+        if (isReplicated()) {
+            store.delete();
+        } else {
+            store.delete(() -> log.logDeletion(store.assetId()));
+        }
     }
 }

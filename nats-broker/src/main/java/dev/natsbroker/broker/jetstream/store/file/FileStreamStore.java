@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
@@ -40,6 +41,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,11 +147,12 @@ public final class FileStreamStore implements StreamStore {
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
             throws IOException {
         FileStreamStore store = describedIn(context, directory, states, journalIsWhole);
-        store.loading().loadAlone();
-        if (!store.isComplete()) {
-            store.repair().giveUp();
-        }
-        return store;
+        return store.loadedBy(() -> {
+            store.loading().loadAlone();
+            if (!store.isComplete()) {
+                store.repair().giveUp();
+            }
+        });
     }
 
     /** Opens the replica of a stream, whose log is complete; see {@link StoreLoading#loadReplica}. */
@@ -156,8 +160,18 @@ public final class FileStreamStore implements StreamStore {
             FileStoreContext context, Path directory, @Nullable Inventory expected, @Nullable Inventory target)
             throws IOException {
         FileStreamStore store = describedIn(context, directory, ConsumerStates.USUAL, true);
-        store.loading().loadReplica(expected, target);
-        return store;
+        return store.loadedBy(() -> store.loading().loadReplica(expected, target));
+    }
+
+    /** After a failure, no file stays open, and no index is still being written when the next attempt begins. */
+    private FileStreamStore loadedBy(SideBySide.Work load) throws IOException {
+        try {
+            load.run();
+            return this;
+        } catch (IOException | RuntimeException | Error e) {
+            abandon();
+            throw e;
+        }
     }
 
     // --- state and messages
@@ -554,6 +568,15 @@ public final class FileStreamStore implements StreamStore {
 
     @Override
     public void delete() {
+        delete(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /**
+     * Deletes a stream of a journal.
+     *
+     * @param logDeletion called once the stream is deleted. Until it has completed, an empty directory stays as the proof of that.
+     */
+    public void delete(Supplier<CompletionStage<?>> logDeletion) {
         if (context.health().isDeleted()) {
             return;
         }
@@ -563,7 +586,7 @@ public final class FileStreamStore implements StreamStore {
         messages.compression().release(); // its native memory would wait for a collection of the old generation
         messages.segments().forgetAll();
         messages.writer().unshare();
-        StreamDirectories.trash(context);
+        StreamDirectories.trash(context, logDeletion);
     }
 
     @Override

@@ -19,9 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The directories of an account's streams. */
 public final class StreamDirectories {
+    private static final Pattern ASSET_OF_TRASH = Pattern.compile("\\d{1,19}");
+
     private StreamDirectories() {}
 
     /**
@@ -36,13 +43,30 @@ public final class StreamDirectories {
         }
         List<Path> found = new ArrayList<>();
         for (Path path : list(disk, parent)) {
-            if (Folders.isTrash(path) || isHalfMade(disk, path)) {
+            // An empty directory may be where a volume is yet to be mounted.
+            boolean hasContent = !Folders.isTrash(path) && !disk.list(path).isEmpty();
+            if (Folders.isTrash(path) || (hasContent && isHalfMade(disk, path))) {
                 Folders.vacate(disk, path);
-            } else if (disk.isDirectory(path)) {
+            } else if (hasContent) {
                 found.add(path);
             }
         }
         return found;
+    }
+
+    /** The asset ids of the deleted streams that have remains below {@code parent}. */
+    public static List<Long> deletedAssets(Disk disk, Path parent) throws IOException {
+        return disk.list(parent).stream()
+                .filter(Folders::isTrash)
+                .map(trash -> ASSET_OF_TRASH.matcher(String.valueOf(trash.getFileName())))
+                .filter(Matcher::find)
+                .map(asset -> Long.parseUnsignedLong(asset.group()))
+                .toList();
+    }
+
+    /** The asset id of the stream in a directory. */
+    public static long assetOf(Disk disk, Path directory) throws IOException {
+        return StreamDescription.read(disk, new StreamFiles(directory)).get().asset();
     }
 
     /** What is ours below {@code parent}, including remains. */
@@ -139,8 +163,8 @@ public final class StreamDirectories {
         }
     }
 
-    /** Marks a stream as deleted, immediately and durably, and removes its files later. */
-    static void trash(StoreContext context) {
+    /** Marks a stream as deleted, immediately and durably, and removes its files later; see {@link FileStreamStore#delete(Supplier)}. */
+    static void trash(StoreContext context, Supplier<CompletionStage<?>> logDeletion) {
         Disk disk = context.disk();
         StreamFiles files = context.files();
         Path trash = files.trash(disk, context.asset());
@@ -153,23 +177,26 @@ public final class StreamDirectories {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot delete the stream in " + files.directory(), e);
         }
-        context.background().execute(() -> {
-            try {
-                discardInSteps(disk, trash);
-            } catch (IOException e) {
-                // the next start retries
-                return;
-            }
-        });
+        CompletableFuture.runAsync(() -> orAtNextStart(() -> emptyInSteps(disk, trash)), context.background())
+                .runAfterBothAsync(
+                        logDeletion.get(), () -> orAtNextStart(() -> disk.discard(trash)), context.background());
     }
 
-    private static void discardInSteps(Disk disk, Path trash) throws IOException {
+    private static void orAtNextStart(SideBySide.Work removal) {
+        try {
+            removal.run();
+        } catch (IOException e) {
+            // the next start retries
+        }
+    }
+
+    private static void emptyInSteps(Disk disk, Path trash) throws IOException {
         try {
             for (Path file : disk.list(new StreamFiles(trash).messages())) {
                 disk.deleteInSteps(file);
             }
         } finally {
-            disk.discard(trash);
+            disk.discard(disk.list(trash).toArray(Path[]::new));
         }
     }
 }
