@@ -164,6 +164,9 @@ final class JournalRestart {
             }
         } catch (IOException | RuntimeException e) {
             postpone(e);
+        } catch (Error e) {
+            postpone(e);
+            throw e;
         }
     }
 
@@ -181,7 +184,7 @@ final class JournalRestart {
                     parts.logs().open(lane.number(), recovery.startPosition(), lane, journal),
                     new UnwrittenTails(parts.unwrittenMax(), journal::isAwaited),
                     setup.laneFactory().commitsOf(lane.lane()));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             stores.values().forEach(FileStreamStore::abandon);
             throw e;
         }

@@ -148,6 +148,61 @@ class JournalRestartTest {
     }
 
     @Test
+    void shouldRecoverIfAConsumerBecomesInactiveMeanwhile() throws IOException {
+        ask(
+                "$JS.API.CONSUMER.CREATE.A.D",
+                "{'stream_name':'A','config':{'durable_name':'D','deliver_subject':'nobody','inactive_threshold':500000000}}");
+        disk.failForce(1);
+        assertThat(codeOf(publish("A"))).isEqualTo(STORE_FAILED);
+
+        pass(5);
+
+        assertThat(ask("$JS.API.INFO", "").path("consumers").asInt()).isZero();
+        assertRecovered();
+    }
+
+    @Test
+    void shouldRecoverFromEachSpellOfFailingReadsAndLeaveNoFileOpen() throws IOException {
+        ask("$JS.API.STREAM.CREATE.K", "{'name':'K','subjects':['k.*']}");
+        Random random = new Random(1);
+        for (int spell = 0; spell < 8; spell++) {
+            for (int key = 0; key < 40; key++) {
+                ask("k." + spell + '-' + key, "x".repeat(100));
+            }
+            disk.failForce(1);
+            assertThat(codeOf(ask("k.last", ""))).isEqualTo(STORE_FAILED);
+            disk.failReads(path -> random.nextInt(12) == 0);
+            pass(120);
+            disk.failReads(path -> false);
+            pass(35);
+            assertThat(server.hasFailed()).as("%s", server.troubles).isFalse();
+            assertThat(ask("$JS.API.STREAM.INFO.K", "")
+                            .at("/state/num_subjects")
+                            .asInt())
+                    .isGreaterThanOrEqualTo(40 * (spell + 1));
+        }
+
+        assertNothingIsLost();
+        server.stop();
+        assertThat(disk.openFiles()).isZero();
+    }
+
+    @Test
+    void shouldTryAgainAfterAnAttemptHasEndedInAnError() throws IOException {
+        disk.failForce(1);
+        assertThat(codeOf(publish("A"))).isEqualTo(STORE_FAILED);
+        disk.failReads(path -> {
+            throw new InternalError("simulated");
+        });
+        pass(3);
+
+        disk.failReads(path -> false);
+        pass(5);
+
+        assertRecovered();
+    }
+
+    @Test
     void shouldUseNoSequenceTwiceIfTheDiskHasDroppedAcknowledgedWrites() throws IOException {
         Map<Path, ByteBuffer> earlier = new HashMap<>();
         for (Path journal : disk.files(path -> path.toString().endsWith(".journal"))) {
