@@ -253,8 +253,7 @@ abstract class OriginLink {
         // A work queue of a server that knows no sourcing consumers removes what it delivers.
         isReplaceable = !answer.acknowledgesByFlow() && request.config().sourcing();
         startsMidway = receivedSequence > 0 && receivedSequence < start && start <= position();
-        if (startsMidway && answer.numPending() == 0 && !answer.acknowledgesByFlow()) {
-            search.stepBack();
+        if (!answer.acknowledgesByFlow() && searchesOnUnread(answer.numPending())) {
             connect();
             return;
         }
@@ -348,6 +347,15 @@ abstract class OriginLink {
         }
     }
 
+    /** Whether the number of a new consumer's messages calls for another start. */
+    private boolean searchesOnUnread(long pending) {
+        if (startsMidway && search.findsNothing(pending)) {
+            search.stepBack(pending);
+            return true;
+        }
+        return isReplaceable && search.stepsForward(position() - receivedSequence - 1, pending);
+    }
+
     /** Whether the first delivery of a connection calls for another start. */
     private boolean searchesOn(boolean isCopied) {
         if (!isReplaceable) {
@@ -357,7 +365,7 @@ abstract class OriginLink {
             return search.leavesOut(Math.min(reply.pending(), position() - reply.streamSequence()));
         }
         if (startsMidway) {
-            search.stepBack();
+            search.stepBack(reply.pending() + 1);
         }
         return startsMidway;
     }

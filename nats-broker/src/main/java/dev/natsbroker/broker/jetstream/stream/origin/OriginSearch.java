@@ -29,6 +29,14 @@ final class OriginSearch {
     private long distance;
     private boolean isRejected;
 
+    /** The greatest distance within which the origin has no copied message, and the number of its messages from there on. */
+    private long tooNear;
+
+    private long uncopied;
+
+    /** The least distance from which many messages would be read again; 0 if none is known. */
+    private long tooFar;
+
     /** The sequence to ask for, given that of the last copied message; 0 for the configured start. */
     long start(long position) {
         if (position == 0) {
@@ -53,9 +61,42 @@ final class OriginSearch {
         return isRejected;
     }
 
-    void stepBack() {
-        distance = state == State.STEPPING_BACK ? Math.min(distance, Long.MAX_VALUE / STEP) * STEP : STEP;
-        state = State.STEPPING_BACK;
+    /** The {@code pending} messages from this start on do not begin with a copied one. */
+    void stepBack(long pending) {
+        if (state != State.STEPPING_BACK) {
+            state = State.STEPPING_BACK;
+            distance = 0;
+            tooFar = 0;
+        }
+        tooNear = distance;
+        uncopied = pending;
+        distance = tooFar > tooNear ? between() : Math.max(1, Math.min(tooNear, Long.MAX_VALUE / STEP)) * STEP;
+    }
+
+    private long between() {
+        return tooFar - tooNear < FAR ? tooFar : tooNear + (tooFar - tooNear) / 2;
+    }
+
+    /** Whether a start has no more messages than a later one that had no copied message, so that none has to be fetched to tell. */
+    boolean findsNothing(long pending) {
+        return pending <= (state == State.STEPPING_BACK ? uncopied : 0);
+    }
+
+    /**
+     * Takes back half of a step that has passed many messages, such as the keys of a bucket that seldom change; returns whether it does. The counts
+     * only save traffic: the first delivery still decides.
+     *
+     * @param reached the distance at which the origin has begun
+     */
+    boolean stepsForward(long reached, long pending) {
+        if (state != State.STEPPING_BACK
+                || (tooFar > 0 && distance >= tooFar)
+                || Math.min(pending - uncopied, reached - tooNear) < FAR) {
+            return false;
+        }
+        tooFar = Math.min(reached, distance);
+        distance = between();
+        return true;
     }
 
     /** Goes near the position if that saves reading many {@code copied} messages again; returns whether it does. */
@@ -63,7 +104,7 @@ final class OriginSearch {
         if (state != State.FROM_START || copied < FAR) {
             return false;
         }
-        stepBack();
+        stepBack(0);
         return true;
     }
 

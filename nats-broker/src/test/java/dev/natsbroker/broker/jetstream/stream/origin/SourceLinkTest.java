@@ -171,6 +171,25 @@ class SourceLinkTest {
         assertThat(fixture.store().messages()).isEqualTo(2);
     }
 
+    /** A bucket has 30,000 keys that stay, and one that was written 5,000 times since, and once more during a restart. */
+    @Test
+    void shouldNotReadAllOfABucketWhoseLastCopiedMessageWasOverwritten() {
+        fixture.accept(fixture.request(), 0, "id");
+        fixture.deliver(1, 1, 1, "o.a", "first");
+        fixture.deliver(35_000, 2, 0, "o.b", "overwritten");
+        fixture.restart();
+        fixture.accept(fixture.request(), 34_999, 1, "id");
+        fixture.deliver(35_001, 1, 0, "o.b", "new");
+
+        long start = 0;
+        for (List<Received> asked = fixture.requests(); !asked.isEmpty(); asked = fixture.requests()) {
+            start = Long.parseLong(asked.get(0).payload().replaceAll(".*\"opt_start_seq\":(\\d+).*", "$1"));
+            fixture.accept(asked.get(0), start - 1, Math.max(0, 30_001 - start) + 1, "id");
+        }
+
+        assertThat(start).isBetween(29_000L, 30_000L);
+    }
+
     @Test
     void shouldLearnTheTimestampOfAPositionThatAnOlderReleaseHasLeft() {
         fixture.accept(fixture.request(), 0, "old");
