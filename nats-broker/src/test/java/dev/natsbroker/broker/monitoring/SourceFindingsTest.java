@@ -102,6 +102,22 @@ class SourceFindingsTest extends ConsumerScenarioFixture {
     }
 
     @Test
+    void shouldNotCountWhatTheConsumersMissThatAMirrorHasLeftBehind() {
+        server.stream("S", ",'max_msgs_per_subject':1");
+        server.stream("M", ",'mirror':{'name':'S'}");
+        server.publish("S", 1);
+        server.awaitLast("M", 1);
+        server.restartOn(disk);
+
+        for (int last = 2; last <= 3; last++) {
+            server.publish("S", 1);
+            server.awaitLast("M", last);
+        }
+
+        server.expectHealthy();
+    }
+
+    @Test
     void shouldFindAMirrorWhoseOriginWasCreatedAgain() {
         server.stream("S", "");
         server.stream("M", ",'mirror':{'name':'S'}");

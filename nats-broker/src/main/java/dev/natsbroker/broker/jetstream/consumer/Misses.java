@@ -80,7 +80,7 @@ final class Misses {
 
     /** Counts messages that no client has. Nobody misses those of an abandoned consumer, so a disposable one first has to deliver again. */
     void add(MissCause cause, long messages) {
-        if (cause == MissCause.MAX_DELIVER || !LossRules.isDisposable(context.config())) {
+        if (cause == MissCause.MAX_DELIVER || !mayBeAbandoned()) {
             addConfirmed(cause, messages);
         } else if (messages > 0) {
             confirmIfRead();
@@ -88,6 +88,11 @@ final class Misses {
             hasUnconfirmed = true;
             deliveriesAtUnconfirmed = context.state.deliveredConsumer();
         }
+    }
+
+    /** A mirror or source leaves a consumer behind with each connection, and with each step of the search for its position. */
+    private boolean mayBeAbandoned() {
+        return LossRules.isDisposable(context.config()) || (context.config().direct() && !context.progress.hasClient());
     }
 
     /** Counts what was removed before the latest delivery. */
