@@ -27,6 +27,11 @@ public interface LinkSink extends MessageSink {
         return false;
     }
 
+    /** The hops with which the current message of {@code source} arrives over this link as a retry. */
+    default int retryHopsAfter(MessageSource source) {
+        return source.retryHops() + 1;
+    }
+
     /** Whether imported messages may use this link, which {@code source} publishes in an account that exports a stream to this link's account. */
     default boolean takesImportsFrom(MessageSource source) {
         return false;

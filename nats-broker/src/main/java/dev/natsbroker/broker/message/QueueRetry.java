@@ -31,12 +31,12 @@ public enum QueueRetry {
         return source.retryHops() < hopsMax;
     }
 
-    /** Marks the queue names with which the current message of {@code source} goes to this server. */
-    public void mark(QueueNames queues, MessageSource source) {
+    /** Marks the queue names with which a retry goes to this server. */
+    public void mark(QueueNames queues, int hops) {
         int repetitions = switch (this) {
             case UNKNOWN -> 0;
             case MARKED -> 1;
-            case COUNTED -> Math.min(source.retryHops() + 1, hopsMax);
+            case COUNTED -> Math.min(hops, hopsMax);
         };
         for (int i = 0; i < repetitions && queues.count() > 0; i++) {
             queues.add(queues.name(0));

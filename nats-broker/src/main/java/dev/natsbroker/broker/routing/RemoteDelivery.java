@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.routing;
 
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.LinkSink;
@@ -282,7 +283,8 @@ final class RemoteDelivery {
             return offer(message, member);
         }
         byte[] queue = matches.queue(group);
-        boolean isServed = link.servesQueue(message, queue, batch) && !wouldRepeat(link, matches, source);
+        boolean isServed = link.servesQueue(message, queue, batch)
+                && !(wouldRepeat(link, matches, source) && hasClientInCluster(matches, group, source));
         if (isServed) {
             departureTo(link).queues.add(queue);
         }
@@ -296,6 +298,20 @@ final class RemoteDelivery {
                 if (link.equals(matches.plain(i).sink())) {
                     return true;
                 }
+            }
+        }
+        return false;
+    }
+
+    /** Without such a member, a repeat is better than a loss for the group. */
+    private static boolean hasClientInCluster(Matches<Subscription> matches, int group, MessageSource source) {
+        for (int i = 0, n = matches.groupSize(group); i < n; i++) {
+            Subscription member = matches.member(group, i);
+            if (member.sink() instanceof LinkSink link
+                    && link.kind() == ConnectionKind.ROUTE
+                    && member.origin() == null
+                    && distance(member, source) < OUT_OF_REACH) {
+                return true;
             }
         }
         return false;
@@ -365,7 +381,7 @@ final class RemoteDelivery {
 
     private boolean forward(Message message, MessageSource source, LinkSink link, QueueNames queues) {
         if (queues.count() > 0 && isForGroupsOnly(link, source)) {
-            link.queueRetry().mark(queues, source);
+            link.queueRetry().mark(queues, link.retryHopsAfter(source));
         }
         return traced == null ? link.forward(message, source, queues, batch) : traced.forward(message, link, queues);
     }

@@ -76,18 +76,43 @@ class ReturnedMessagesTest {
         }
     }
 
+    /** In a leaf node cluster that maps the subject, messages have the mark although no member has left. */
     @Test
-    void shouldNotRepeatItForPlainSubscriptionsOfALeafNodeThatDoesNotKnowTheMark() {
+    void shouldRepeatItForPlainSubscriptionsOfNatsServerOnlyIfTheClusterHasNoMember() {
         try (RoutePeer peer = RoutePeer.join(server, "B", Release.CURRENT.fields);
+                RoutePeer third = RoutePeer.join(server, "C", Release.CURRENT.fields);
                 LeafPeer leaf = leaf(server, "a", "")) {
+            leaf.send("LS+ work q 1\r\nLS+ work\r\n").sync();
+            peer.send(job(1) + "\r\nhi\r\n").sync();
+            assertThat(leaf.linesUntilPong()).containsOnlyOnce("hi");
+
+            third.send("RS+ A work q 1\r\n").sync();
+            peer.send(job(1) + "\r\nhi\r\n").sync();
+            assertThat(third.linesUntilPong()).containsOnlyOnce("hi");
+            assertThat(leaf.linesUntilPong()).doesNotContain("hi");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CURRENT, 1, true", "PREVIOUS, 1, true", "CURRENT, 2, false"})
+    void shouldGiveAFleetWhatHasNotLeftTheCluster(Release release, int hops, boolean isGiven) {
+        try (RoutePeer peer = RoutePeer.join(server, "B", release.fields);
+                LeafPeer site = leaf(server, "a", ",\"cluster\":\"fleet\"")) {
+            site.send("LS+ work q 1\r\n").sync();
+            peer.send(job(hops) + "\r\nhi\r\n").sync();
+            assertThat(site.linesUntilPong().contains("hi")).isEqualTo(isGiven);
+        }
+    }
+
+    @Test
+    void shouldLetALeafNodeTellWhatCannotBeFromItsOwnFleet() {
+        try (RoutePeer peer = RoutePeer.join(server, "B", Release.CURRENT.fields);
+                LeafPeer leaf = leaf(server, "a", Release.CURRENT.fields)) {
             leaf.send("LS+ work q 1\r\n").sync();
             peer.send(job(1) + "\r\nhi\r\n").sync();
-            assertThat(leaf.linesUntilPong()).contains("hi");
+            assertThat(leaf.linesUntilPong()).contains("LMSG work | q q 2");
 
-            leaf.send("LS+ work\r\n").sync();
-            peer.send(job(1) + "\r\nhi\r\n").sync();
-
-            leaf.expectUntilPong();
+            leaf.send("LMSG work | q 2\r\nhi\r\n").expectUntilPong("LMSG work | q q q 2", "hi");
         }
     }
 

@@ -152,9 +152,20 @@ final class LeafLink implements LinkedSink {
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !from.isHub();
     }
 
-    /** Only routes carry the origin, so a retry that has been outside the cluster may be from any leaf node. */
+    /**
+     * Only routes carry the origin, so a retry that has been outside the cluster may be from any leaf node. Release 0.6.0 returns nothing, and its
+     * mark does not tell the hops.
+     */
     private static boolean mayHaveLostOrigin(MessageSource from) {
-        return from.retryHops() > (from.kind() == ConnectionKind.ROUTE ? 1 : 0);
+        return from.retryHops() > (from.kind() == ConnectionKind.ROUTE || from.isHub() ? 1 : 0)
+                && !(from.skipped() instanceof LinkSink back && back.queueRetry() == QueueRetry.MARKED);
+    }
+
+    /** {@inheritDoc} One hop tells a leaf node that the message is not its own. The way down cannot circle, so it need not count. */
+    @Override
+    public int retryHopsAfter(MessageSource from) {
+        boolean mayReturn = peer.isHub() || from.skipped() == this || mayHaveLostOrigin(from);
+        return mayReturn ? Math.max(2, from.retryHops() + 1) : from.retryHops();
     }
 
     @Override
