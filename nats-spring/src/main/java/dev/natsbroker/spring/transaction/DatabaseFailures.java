@@ -51,7 +51,7 @@ public final class DatabaseFailures {
         return state != null && Arrays.stream(prefixes).anyMatch(state::startsWith);
     }
 
-    private static boolean anyCause(Throwable failure, Predicate<Throwable> test) {
+    static boolean anyCause(Throwable failure, Predicate<Throwable> test) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (test.test(cause)) {
                 return true;

@@ -1,12 +1,13 @@
 package dev.natsbroker.spring.transaction;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
@@ -21,12 +22,13 @@ import org.springframework.transaction.TransactionManager;
 public final class TransactionWatch implements AutoCloseable {
     private static final ThreadLocal<@Nullable TransactionWatch> CURRENT = new ThreadLocal<>();
 
-    /** Those on threads without a watch, which may be working for any call. */
-    private static final AtomicLong UNWATCHED_ROLLBACKS = new AtomicLong();
-
     private final @Nullable TransactionWatch outer = CURRENT.get();
-    private final long rollbacksBefore = UNWATCHED_ROLLBACKS.get();
-    private boolean hasCommitted;
+    private final OtherThreads elsewhere = OtherThreads.fromNow();
+    private int commits;
+
+    /** Released savepoints, which count as commits once their transaction has committed. */
+    private int savepoints;
+
     private boolean hasRolledBack;
     private boolean isAsynchronous;
 
@@ -66,7 +68,7 @@ public final class TransactionWatch implements AutoCloseable {
 
     /** Whether a transaction that may write has committed. */
     boolean hasCommitted() {
-        return hasCommitted;
+        return commits > 0;
     }
 
     /** Whether the listener method's own transaction, or that of its inbox, was rolled back. */
@@ -76,16 +78,38 @@ public final class TransactionWatch implements AutoCloseable {
 
     /** Whether any transaction of the call was rolled back. A commit beside it proves nothing, since it may be that of a look-up. */
     public boolean hasRolledBack() {
-        return hasRolledBack || isOwnRolledBack() || (isAsynchronous && hasRolledBackElsewhere());
+        return hasRolledBack
+                || isOwnRolledBack()
+                || (isAsynchronous && ownCommitted == null && elsewhere.haveRolledBack());
     }
 
-    /** Also counts a rollback on another thread, for which the method may have waited. That may repeat work, but loses none. */
-    public boolean mayHaveRolledBack() {
-        return hasRolledBack() || hasRolledBackElsewhere();
+    /**
+     * Whether the call had a rollback, and fewer commits than the messages that its exception calls done.
+     *
+     * @param causes those of the failed messages
+     * @param sinceThrown from the creation of the exception on
+     */
+    public boolean contradicts(int done, Throwable exception, Collection<Throwable> causes, OtherThreads sinceThrown) {
+        if (ownCommitted != null || (hasRolledBack && !isAsynchronous)) {
+            return hasRolledBack && commits < done;
+        }
+        if (isAsynchronous && sinceThrown.haveRolledBackReactively()) {
+            return true; // the exception has passed through that transaction
+        }
+        boolean hadRollback = hasRolledBack
+                || (isAsynchronous && elsewhere.haveRolledBackReactively())
+                || elsewhere.haveRolledBackFor(exception, causes);
+        return hadRollback && commits + elsewhere.commits() < done;
     }
 
-    private boolean hasRolledBackElsewhere() {
-        return ownCommitted == null && UNWATCHED_ROLLBACKS.get() != rollbacksBefore;
+    private void count(boolean committed, boolean isNested) {
+        hasRolledBack |= !committed;
+        if (isNested) {
+            savepoints += committed ? 1 : 0;
+        } else {
+            commits += committed ? Math.max(1, savepoints) : 0;
+            savepoints = 0;
+        }
     }
 
     @Override
@@ -120,16 +144,18 @@ public final class TransactionWatch implements AutoCloseable {
         }
 
         private static void note(TransactionExecution transaction, boolean committed) {
-            if (transaction.isReadOnly() || (committed && transaction.isNested())) {
+            if (transaction.isReadOnly()) {
                 return;
             }
 
             TransactionWatch watch = CURRENT.get();
-            if (watch != null) {
-                watch.hasCommitted |= committed;
-                watch.hasRolledBack |= !committed;
-            } else if (!committed) {
-                UNWATCHED_ROLLBACKS.incrementAndGet();
+            if (watch == null) {
+                OtherThreads.note(committed);
+            } else {
+                watch.count(committed, transaction.isNested());
+            }
+            if (!committed && transaction instanceof ReactiveTransaction) {
+                OtherThreads.noteReactiveRollback();
             }
         }
     }

@@ -7,6 +7,7 @@ import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
 import dev.natsbroker.spring.listener.jetstream.BatchStoppedException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -389,6 +390,94 @@ class RolledBackBatchTest extends ListenerFixture {
         }
     }
 
+    static class CommitsEach extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "4")
+        void on(List<String> names) {
+            Map<Integer, Exception> failures = new HashMap<>();
+            for (String name : names) {
+                try {
+                    book(name);
+                } catch (RuntimeException e) {
+                    failures.put(names.indexOf(name), e);
+                }
+            }
+            if (!failures.isEmpty()) {
+                throw new BatchFailureException(failures);
+            }
+        }
+
+        void book(String name) {
+            template.executeWithoutResult(status -> writeUnlessBad(name));
+        }
+    }
+
+    static class CommitsEachOnAnotherThread extends CommitsEach {
+        @Override
+        void book(String name) {
+            CompletableFuture.runAsync(() -> super.book(name)).join();
+        }
+    }
+
+    static class HasASavepointForEach extends CommitsEach {
+        @Override
+        @Transactional(noRollbackFor = BatchFailureException.class)
+        void on(List<String> names) {
+            super.on(names);
+        }
+
+        @Override
+        void book(String name) {
+            TransactionTemplate nested = new TransactionTemplate(template.getTransactionManager());
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            nested.executeWithoutResult(status -> writeUnlessBad(name));
+        }
+    }
+
+    static class CommitsEachAndStops extends CommitsEach {
+        @Override
+        void on(List<String> names) {
+            for (String name : names) {
+                try {
+                    book(name);
+                } catch (IllegalStateException e) {
+                    throw new BatchStoppedException(names.indexOf(name), e);
+                }
+            }
+        }
+    }
+
+    static class SendsMails extends CommitsEach {
+        @Override
+        void book(String name) {
+            calls.arguments().add(name);
+            letAnotherRequestRollBack();
+            if (name.equals("bad")) {
+                throw new IllegalStateException(name);
+            }
+        }
+
+        private void letAnotherRequestRollBack() {
+            CompletableFuture.runAsync(() -> template.executeWithoutResult(status -> status.setRollbackOnly()))
+                    .join();
+        }
+    }
+
+    @Test
+    void shouldNotCountTheRollbackOfAnotherRequest() throws Exception {
+        publish("a", "b", "bad", "c");
+
+        run(SendsMails.class);
+
+        assertThat(calls()).containsExactly("a", "b", "bad", "c");
+    }
+
     @ParameterizedTest
     @ValueSource(
             classes = {
@@ -404,6 +493,10 @@ class RolledBackBatchTest extends ListenerFixture {
                 CommitsInSpiteOfNames.class,
                 CommitsInSpiteOfNamesWithInbox.class,
                 HasNoTransaction.class,
+                CommitsEach.class,
+                CommitsEachOnAnotherThread.class,
+                HasASavepointForEach.class,
+                CommitsEachAndStops.class,
                 StopsAtTheFirstFailure.class,
                 ClaimsWhatItsOwnTransactionUndoes.class,
                 FailsAtCommit.class,

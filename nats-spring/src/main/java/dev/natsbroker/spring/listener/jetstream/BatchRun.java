@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls a handler until each message of one batch has succeeded or failed. Without a rollback that is one call. After a rollback the handler
@@ -27,6 +29,8 @@ import java.util.stream.IntStream;
  * <p>Owned by the worker's thread.
  */
 final class BatchRun {
+    private static final Logger log = LoggerFactory.getLogger(BatchRun.class);
+
     /** If this many messages fail alone before anything succeeds, the cause is probably not in the messages. */
     private static final int SUSPICIOUS_FAILURES = 4;
 
@@ -97,7 +101,7 @@ final class BatchRun {
                 // No message may overtake the one that lacks its schema.
                 failedAsWhole(part, e, transactions.hasRolledBack());
             } else {
-                failedInPart(part, e, e.countHandled(part.size(), transactions));
+                failedInPart(part, e, countHandled(e, some, transactions));
             }
         } catch (Throwable e) { // including errors: the parts that have committed must be acknowledged
             failedAsWhole(part, e, transactions.hasRolledBack());
@@ -105,6 +109,21 @@ final class BatchRun {
         if (some.deliveries().get(0).isInterrupted()) {
             failRest(new InterruptedException("The listener is stopping"));
         }
+    }
+
+    private static int countHandled(
+            BatchFailureException failure, ListenerDelivery.Batch some, TransactionWatch transactions) {
+        int size = some.deliveries().size();
+        int handled = failure.countHandled(size);
+        String doubt = handled == 0 || failure.getFailures().size() == size ? null : failure.doubt(size, transactions);
+        if (doubt == null) {
+            return handled;
+        }
+        log.warn(
+                "The batch that begins with {} is repeated with the messages that have not failed, because {}",
+                some.deliveries().get(0),
+                doubt);
+        return 0;
     }
 
     private void callOnce(ListenerDelivery.Batch some) throws Exception {

@@ -1,11 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.transaction.TransactionWatch;
 import java.util.Map;
 
 /**
  * Thrown by a batch handler that stops at its first failure. The messages before that have succeeded, and the handler is called again with those
- * behind it. After a rollback it also gets the earlier ones again, unless {@link #othersCommitted} is set.
+ * behind it. It also gets the earlier ones again if a rollback has undone them.
  *
  * @since 0.6.0
  */
@@ -21,7 +20,7 @@ public class BatchStoppedException extends BatchFailureException {
     }
 
     @Override
-    int countHandled(int size, TransactionWatch transactions) {
-        return Math.min(index, super.countHandled(size, transactions));
+    int countHandled(int size) {
+        return Math.min(index, super.countHandled(size));
     }
 }
