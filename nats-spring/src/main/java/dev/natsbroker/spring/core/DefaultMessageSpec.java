@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.StreamReceipts;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.CopiedHeaders;
@@ -125,6 +126,7 @@ final class DefaultMessageSpec implements MessageSpec {
 
     @SuppressWarnings("unchecked")
     private <T> T read(Message reply, Type replyType) {
+        StreamReceipts.requireNone(subject, reply, OptionalReplies.valueTypeOf(replyType));
         return (T) OptionalReplies.read(Requests.requireNoError(subject, reply), replyType, converters);
     }
 

@@ -17,6 +17,7 @@ import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
+import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
 import java.io.IOException;
@@ -51,6 +52,26 @@ class NatsTemplateTest {
         other = nats.connect();
         factory = nats.connectionFactory();
         template = new NatsTemplate(factory, converters, LIMIT, SendObservations.NONE);
+    }
+
+    record Receipt(String stream, long seq) {}
+
+    @Test
+    void shouldReadTheAcknowledgementOfAStreamOnlyAsATypeThatCanHoldIt() throws Exception {
+        other.jetStreamManagement()
+                .addStream(StreamConfiguration.builder()
+                        .name("KEPT")
+                        .subjects("kept.>")
+                        .build());
+
+        assertThat(template.request("kept.price", "tea", Receipt.class)).isEqualTo(new Receipt("KEPT", 1));
+        assertThat(template.request("kept.price", "tea", String.class)).contains("KEPT");
+        assertThatThrownBy(() -> template.request("kept.price", "tea", Order.class))
+                .hasMessageContaining("answered by the stream KEPT");
+        assertThatThrownBy(template.to("kept.price")
+                        .header("Nats-Expected-Stream", "OTHER")
+                        .requestAsync(Order.class)::get)
+                .hasMessageContaining("answered by the stream KEPT");
     }
 
     @Test

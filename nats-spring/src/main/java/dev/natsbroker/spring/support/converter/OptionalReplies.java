@@ -23,6 +23,14 @@ public final class OptionalReplies {
         return new OrEmpty(type);
     }
 
+    /** The type without what makes it optional. */
+    public static Type valueTypeOf(Type type) {
+        if (type instanceof ParameterizedType generic && generic.getRawType() == Optional.class) {
+            return generic.getActualTypeArguments()[0];
+        }
+        return type instanceof OrEmpty optional ? valueTypeOf(optional.value()) : type;
+    }
+
     /** Reads a reply as any type. */
     public static Object read(Message reply, Type type, PayloadConverters converters) {
         if (type instanceof OrEmpty optional) {
