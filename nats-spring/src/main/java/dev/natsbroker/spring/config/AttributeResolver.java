@@ -2,13 +2,19 @@ package dev.natsbroker.spring.config;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.util.CollectionUtils;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -19,7 +25,7 @@ import org.springframework.util.StringUtils;
  */
 public final class AttributeResolver {
     private final ConfigurableBeanFactory beanFactory;
-    private final EmbeddedValueResolver resolver;
+    private final BeanExpressionContext expressions;
     private final Function<ConfigurableBeanFactory, NatsListenerContainerFactory> defaultFactory;
 
     /**
@@ -31,7 +37,7 @@ public final class AttributeResolver {
             ConfigurableBeanFactory beanFactory,
             Function<ConfigurableBeanFactory, NatsListenerContainerFactory> defaultFactory) {
         this.beanFactory = beanFactory;
-        this.resolver = new EmbeddedValueResolver(beanFactory);
+        this.expressions = new BeanExpressionContext(beanFactory, null);
         this.defaultFactory = defaultFactory;
     }
 
@@ -41,14 +47,23 @@ public final class AttributeResolver {
             return value;
         }
         try {
-            String resolved = resolver.resolveStringValue(value);
-            return resolved == null ? "" : resolved.trim();
+            String resolved = beanFactory.resolveEmbeddedValue(value);
+            BeanExpressionResolver evaluator = beanFactory.getBeanExpressionResolver();
+            return textOf(resolved == null || evaluator == null ? resolved : evaluator.evaluate(resolved, expressions));
         } catch (IllegalArgumentException | BeansException e) {
             throw invalid(attribute, value, value, e);
         }
     }
 
-    /** Resolves a list of strings; each value may itself be a comma-separated list. */
+    private static String textOf(@Nullable Object value) {
+        Object plain = ObjectUtils.isArray(value) ? CollectionUtils.arrayToList(value) : value;
+        if (plain instanceof Collection<?> elements) {
+            return elements.stream().map(AttributeResolver::textOf).collect(Collectors.joining(","));
+        }
+        return Objects.toString(plain, "").trim();
+    }
+
+    /** Resolves a list of strings; each value may itself be a comma-separated list, or an expression that gives an array or a collection. */
     public List<String> texts(String attribute, String... values) {
         List<String> all = new ArrayList<>();
         for (String value : values) {

@@ -41,7 +41,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     public CoreListenerEndpoint(String id, List<String> subjects) {
         super(id);
         Assert.isTrue(!subjects.isEmpty(), () -> "Listener '" + id + "' has no subjects; name at least one");
-        this.subjects = subjects.stream().map(SubjectPattern::parse).toList();
+        this.subjects = ListenedSubjects.parse(subjects);
     }
 
     /** Queue group; {@code none} means none, empty means that of the container factory. */

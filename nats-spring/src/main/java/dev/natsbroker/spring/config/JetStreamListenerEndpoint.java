@@ -72,7 +72,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
 
     /** Sets the filter subjects, which may contain wildcards and placeholders. */
     public void setSubjects(List<String> subjects) {
-        this.subjects = subjects.stream().map(SubjectPattern::parse).toList();
+        this.subjects = ListenedSubjects.parse(subjects);
     }
 
     /** Sets by what messages are ordered: {@code key} for their keys, or else a placeholder of the subjects; null for no order. */

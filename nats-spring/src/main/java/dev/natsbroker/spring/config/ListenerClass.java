@@ -59,6 +59,6 @@ public record ListenerClass(
     }
 
     private static List<SubjectPattern> parse(List<String> subjects) {
-        return subjects.stream().map(SubjectPattern::parse).toList();
+        return ListenedSubjects.parse(subjects);
     }
 }
