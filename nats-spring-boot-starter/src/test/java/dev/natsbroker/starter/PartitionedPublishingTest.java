@@ -2,6 +2,7 @@ package dev.natsbroker.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.config.JetStreamListenerEndpoint;
@@ -268,6 +269,19 @@ class PartitionedPublishingTest {
                         .add(subject("b.x"), 2)
                         .commit())
                 .hasMessageContaining("different partitions");
+    }
+
+    @Test
+    void shouldDeliverADelayedMessageUnderItsOwnSubject() {
+        assumeTrue(TestServer.isEmbedded(), "an extension");
+        JetStreamOperations jetStream =
+                jetStream(".allow-message-schedules=true", ".consumers.due.filter-subjects=" + subject("*.due"));
+
+        jetStream.to(subject("ann.due")).payload("pay").deliverAt(Instant.EPOCH).publish();
+
+        assertThat(jetStream.fetch(name, "due", 1, Duration.ofSeconds(10), String.class))
+                .extracting(ReceivedMessage::getPayload)
+                .containsExactly("pay");
     }
 
     @Test

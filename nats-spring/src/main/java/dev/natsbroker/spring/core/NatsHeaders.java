@@ -2,6 +2,10 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.PayloadClasses;
+import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
+import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Header names: those sent on the wire, and those that expose message metadata to listeners.
@@ -118,5 +122,25 @@ public final class NatsHeaders {
      */
     public static final String ACK = "nats_ack";
 
+    static final String DELAY = "@delay ";
+
     private NatsHeaders() {}
+
+    /**
+     * New headers that do what {@link StreamMessageSpec#deliverAt(Instant)} does, for example for the outbox.
+     *
+     * @since 0.7.0
+     */
+    public static Headers deliverAt(Instant time) {
+        return new Headers().put(NatsJetStreamConstants.NATS_SCHEDULE_HDR, DELAY + time);
+    }
+
+    /**
+     * New headers that do what {@link StreamMessageSpec#deliverAfter} does.
+     *
+     * @since 0.7.0
+     */
+    public static Headers deliverAfter(Duration delay) {
+        return new Headers().put(NatsJetStreamConstants.NATS_SCHEDULE_HDR, DELAY + delay.toMillis() + "ms");
+    }
 }

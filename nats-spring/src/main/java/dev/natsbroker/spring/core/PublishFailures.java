@@ -8,6 +8,8 @@ import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.producer.PublishOutcome;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.PublishAck;
+import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.time.Duration;
 import java.util.Objects;
 import org.apiguardian.api.API;
@@ -50,7 +52,8 @@ public final class PublishFailures {
                 isOutcomeUnknown
                         ? new JetStreamException(
                                 what + storedOrNot(true) + ": " + failure.why(), failure.errorCode(), detail)
-                        : JetStreamFailures.refused(what, (JetStreamApiException) Objects.requireNonNull(detail));
+                        : JetStreamFailures.refused(
+                                what + needsOf(message), (JetStreamApiException) Objects.requireNonNull(detail));
             case NO_RESPONDERS -> noStream(what, subject, producer);
             case NO_PARTITION -> new JetStreamException(what + " was not sent: " + failure.why(), 0, null);
             case NO_ANSWER ->
@@ -86,6 +89,15 @@ public final class PublishFailures {
                 new JetStreamException(
                         what + " was not stored: " + failure.why() + remedyFor(failure.pause()), 0, null);
         };
+    }
+
+    /** Other servers only call the pattern of its schedule invalid. */
+    private static String needsOf(StreamMessage message) {
+        Headers headers = message.headers();
+        String schedule = headers == null ? null : headers.getFirst(NatsJetStreamConstants.NATS_SCHEDULE_HDR);
+        return schedule != null && schedule.startsWith(NatsHeaders.DELAY)
+                ? " with a delay, which needs NATS Broker 0.7.0 and a stream with allow-message-schedules,"
+                : "";
     }
 
     private static String remedyFor(@Nullable KeyPause pause) {

@@ -80,6 +80,25 @@ public interface StreamMessageSpec {
     StreamMessageSpec timeToLive(Duration ttl);
 
     /**
+     * Delays the message: consumers get it once, on its own subject, when {@code delay} has passed since it was stored. The publish fails unless the
+     * server is NATS Broker, and the stream has {@code allow_msg_schedules} and keeps messages for longer than the delay.
+     *
+     * @since 0.7.0
+     */
+    default StreamMessageSpec deliverAfter(Duration delay) {
+        return headers(NatsHeaders.deliverAfter(delay));
+    }
+
+    /**
+     * Like {@link #deliverAfter}, until a time of the server's clock. A time in the past is due at once.
+     *
+     * @since 0.7.0
+     */
+    default StreamMessageSpec deliverAt(Instant time) {
+        return headers(NatsHeaders.deliverAt(time));
+    }
+
+    /**
      * Schedules the message to be published at {@code time} to {@code target}, another subject of the same stream. The subject of this message
      * identifies the schedule: a second message on it replaces the first. The stream needs {@code allow_msg_schedules} (ADR-51).
      */
@@ -88,7 +107,7 @@ public interface StreamMessageSpec {
     /**
      * Schedules the message to be published repeatedly to {@code target}.
      *
-     * @param schedule {@code @every 5m}, {@code @daily} or a cron expression of six fields; see {@link #deliverAt}
+     * @param schedule {@code @every 5m}, {@code @daily} or a cron expression of six fields; see {@link #deliverAt(Instant, String)}
      */
     StreamMessageSpec deliverOnSchedule(String schedule, String target);
 

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -354,7 +355,26 @@ final class Delivery {
         if (!context.heap.admitsPending()) {
             return awaitHeap();
         }
-        return context.cursor.peek(context.stream.committed(), message) == 0 ? End.DRAINED : null;
+        return peekNew();
+    }
+
+    /** Finds the next new message, and passes delayed ones, which are stored again when they are due. */
+    private @Nullable End peekNew() {
+        while (context.cursor.peek(context.stream.committed(), message) != 0) {
+            if (!isDelayed()) {
+                return null;
+            }
+            pendingCount.delivered();
+            context.cursor.pass(message.sequence());
+            if (--budget <= 0) {
+                return End.YIELDED;
+            }
+        }
+        return End.DRAINED;
+    }
+
+    private boolean isDelayed() {
+        return context.stream.config().allowMsgSchedules() && DelayedSubjects.contain(message);
     }
 
     /** Held messages must not keep redriven ones back, whose acks make room for their dead letters. */
@@ -388,7 +408,7 @@ final class Delivery {
             if (sequence == 0) {
                 return End.DRAINED;
             }
-            if (!state.isExcluded(sequence)) {
+            if (!state.isExcluded(sequence) && !isDelayed()) {
                 if (order.admits(message)) {
                     return null;
                 }

@@ -77,7 +77,7 @@ final class InterestRetention {
         if (!isOn()) {
             return;
         }
-        if (listeners.isEmpty()) {
+        if (listeners.isEmpty() && !context.config().allowMsgSchedules()) {
             await(purges.beginAll());
         } else {
             beginSweep(filter, fromSequence, store.lastSequence(), stored -> !listeners.needs(stored));

@@ -112,6 +112,10 @@ final class MessageEffects {
         if (message.rollup() != IncomingMessage.Rollup.NONE) {
             rollUp(message, sequence + 1);
         }
+        if (context.config().allowMsgSchedules()) {
+            schedules.skipped(sequence, message);
+            usage.shrunk();
+        }
     }
 
     /** A message of the mirrored stream was appended. */

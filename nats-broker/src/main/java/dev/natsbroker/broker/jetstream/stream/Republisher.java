@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.Republish;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
@@ -63,6 +64,7 @@ final class Republisher {
         SubjectTransform rule = transform;
         if (rule == null
                 || lastOfSubject == UNHEARD
+                || DelayedSubjects.contain(message.subject, message.subjectOffset, message.subjectLength)
                 || !rule.matches(message.subject, message.subjectOffset, message.subjectLength)) {
             return;
         }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.store.ProducerTable;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -89,7 +90,10 @@ final class StampedIngest {
         boolean hasLostId = stamp.hasFallbackId() && !message.headers().has(PublishHeader.MSG_ID);
         long sequence = table.sequenceOf(producer, stamp.number());
         StoredMessage stored = new StoredMessage();
-        if (sequence == 0 || context.config().subjectTransform() != null || !store.readSubject(sequence, stored)) {
+        if (sequence == 0
+                || context.config().subjectTransform() != null
+                || !store.readSubject(sequence, stored)
+                || DelayedSubjects.contain(stored)) {
             return hasLostId && !stamp.isRepeat();
         }
         NewMessage now = message.message();

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.check.QueueSpace;
+import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
@@ -141,7 +142,9 @@ public final class Stream {
     }
 
     private @Nullable ApiError publishScheduled(IncomingMessage message) {
-        ingest.transform(message);
+        if (!DelayedSubjects.areSchedulerOf(message.headers())) { // its subject was transformed when it came
+            ingest.transform(message);
+        }
         // A schedule can fire again, but the effects of its stored message cannot be repeated.
         boolean outer = store().repeatableReads(false);
         try {
@@ -470,7 +473,7 @@ public final class Stream {
         @Override
         public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
             origins.removed(sequence);
-            schedules.removed(sequence, subject, subjectOffset, subjectLength);
+            schedules.removed(sequence, subject, subjectOffset, subjectLength, listeners.removalCause());
             listeners.removed(sequence, subject, subjectOffset, subjectLength, bytes);
             receiver.spaceWait().retrySoon();
         }

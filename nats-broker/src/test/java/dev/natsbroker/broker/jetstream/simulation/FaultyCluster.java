@@ -13,8 +13,19 @@ final class FaultyCluster implements FaultyServers {
     private final ClusterSimulation cluster;
     private final World world;
 
+    /** A server with a wrong clock only estimates the time of the others, so it may act a second early. */
+    static FaultyCluster withRightClocks(long seed) {
+        ClusterSimulation cluster = new ClusterSimulation(seed);
+        cluster.world.clockErrorAtStart = Duration.ZERO;
+        return new FaultyCluster(cluster, false);
+    }
+
     FaultyCluster(long seed, boolean isEncrypted) {
-        this.cluster = new ClusterSimulation(seed);
+        this(new ClusterSimulation(seed), isEncrypted);
+    }
+
+    private FaultyCluster(ClusterSimulation cluster, boolean isEncrypted) {
+        this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random;
         if (isEncrypted) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.jetstream.engine.CrashingServer;
+import dev.natsbroker.broker.jetstream.engine.DelayModel;
 import dev.natsbroker.broker.jetstream.engine.NoSkipModel;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
@@ -30,6 +31,17 @@ class NoSkipSimulationTest {
     @Sweep(3)
     void shouldKeepDeniedJobsForAnotherReader(long seed) throws IOException {
         run(seed, model -> model.denyReader(List.of("explicit", "all", "none").get(Math.floorMod(seed, 3))));
+    }
+
+    @Sweep(3)
+    void shouldDeliverEachDelayedMessageOnce(long seed) throws IOException {
+        String retention = List.of("limits", "interest", "workqueue").get(Math.floorMod(seed, 3));
+        CrashingServer server = new CrashingServer(seed, false);
+        DelayModel.run(server, server.random, 1, retention);
+        server.stop();
+        FaultyCluster cluster = FaultyCluster.withRightClocks(seed);
+        DelayModel.run(cluster, cluster.random, 3, retention);
+        cluster.assertNoFaults();
     }
 
     private static void run(long seed, Consumer<NoSkipModel> scenario) throws IOException {

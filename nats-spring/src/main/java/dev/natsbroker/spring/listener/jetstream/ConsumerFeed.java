@@ -178,6 +178,7 @@ final class ConsumerFeed implements Recovery.Target {
                 deadLetters.requireOutside(stream, consumer.consumer(), consumer.filterSubjects(), settings.id());
             }
             position.follow(stream);
+            state.schedules().use(stream.getConfiguration());
             if (info == null && waitsForParent() && consumer.deliverPolicy() == DeliverPolicy.New) {
                 position.beginAfter(stream.getStreamState().getLastSequence());
             }

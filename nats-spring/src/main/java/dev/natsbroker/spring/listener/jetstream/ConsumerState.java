@@ -4,6 +4,7 @@ import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.handling.ReceivedSchedules;
 import dev.natsbroker.spring.listener.jetstream.partition.PartitionCheck;
 import io.nats.client.Message;
 import io.nats.client.api.AckPolicy;
@@ -24,6 +25,7 @@ final class ConsumerState {
 
     private final ListenerSettings settings;
     private final boolean acknowledged;
+    private final ReceivedSchedules schedules;
     private final Counters counters;
     private final Failures failures;
     private final OtherReleases otherReleases;
@@ -69,6 +71,7 @@ final class ConsumerState {
             @Nullable PartitionCheck check) {
         this.settings = parts.settings();
         this.acknowledged = JetStreamConsumption.isAcknowledged(parts.consumer(), settings);
+        this.schedules = new ReceivedSchedules(settings.id(), parts.consumer().filterSubjects(), check != null);
         this.counters = parts.counters();
         this.failures = failures;
         this.otherReleases = otherReleases;
@@ -84,6 +87,10 @@ final class ConsumerState {
 
     Failures failures() {
         return failures;
+    }
+
+    ReceivedSchedules schedules() {
+        return schedules;
     }
 
     Admission admission() {

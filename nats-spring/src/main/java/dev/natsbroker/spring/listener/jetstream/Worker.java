@@ -256,6 +256,10 @@ final class Worker implements Runnable {
             consumer.leaveForNextStart(delivery);
             return true;
         }
+        if (consumer.schedules().passes(delivery.message())) {
+            delivery.ack();
+            return true;
+        }
         if (listener.stopState() == Settlement.Stop.INTERRUPTING) { // taken too late to be marked as interrupted
             counters.countReceived();
             settle(delivery, Interrupts.failure());

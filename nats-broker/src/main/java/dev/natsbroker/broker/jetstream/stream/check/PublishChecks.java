@@ -27,7 +27,6 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,7 +191,7 @@ public final class PublishChecks {
         }
         rejection = expectedSequences(incoming);
         if (rejection == null && !incoming.isSourced()) {
-            rejection = schedules.check(incoming, Map.of());
+            rejection = schedules.checkSingle(incoming);
             if (rejection == null && headers.hasValue(PublishHeader.STREAM_SOURCE)) {
                 rejection = JetStreamError.MESSAGE_SOURCE_HEADER_NOT_ALLOWED.toError();
             }

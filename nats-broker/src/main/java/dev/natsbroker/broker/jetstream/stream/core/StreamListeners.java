@@ -108,9 +108,9 @@ public final class StreamListeners {
         return 1 + (unindexed.size() + matches.size()) / LISTENERS_PER_UNIT;
     }
 
-    /** Whether the filter of any consumer matches the subject. */
+    /** Whether the filter of any consumer matches the subject, or may match it when a delay has ended. */
     public boolean isInterestedIn(byte[] subject, int offset, int length) {
-        if (index.hasInterest(subject, offset, length)) {
+        if (index.hasInterest(subject, offset, length) || DelayedSubjects.contain(subject, offset, length)) {
             return true;
         }
         for (int i = 0; i < unindexed.size(); i++) {
@@ -123,6 +123,9 @@ public final class StreamListeners {
 
     /** Whether a consumer whose filter matches the message has yet to acknowledge it. */
     public boolean needs(StoredMessage message) {
+        if (DelayedSubjects.contain(message)) {
+            return true;
+        }
         for (int i = 0; i < unindexed.size(); i++) {
             StreamListener listener = unindexed.get(i);
             if (listener.isInterestedIn(message.buffer(), message.subjectOffset(), message.subjectLength())
@@ -197,6 +200,11 @@ public final class StreamListeners {
         } finally {
             removalCause = null;
         }
+    }
+
+    /** Why the message is removed that the store is reporting; null if nobody needs it. */
+    public @Nullable MissCause removalCause() {
+        return removalCause;
     }
 
     /** See {@link StreamListener#removed}. */

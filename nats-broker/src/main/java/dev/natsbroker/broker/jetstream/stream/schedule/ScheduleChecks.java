@@ -26,11 +26,18 @@ public final class ScheduleChecks {
     private static final byte[] SUBJECT_ROLLUP_BYTES = SUBJECT_ROLLUP.getBytes(StandardCharsets.US_ASCII);
 
     private final StreamContext context;
+    private final DelayedPublish delayed;
     private final StoredMessage stored = new StoredMessage();
     private final PublishHeaders storedHeaders = new PublishHeaders();
 
     public ScheduleChecks(StreamContext context) {
         this.context = context;
+        this.delayed = new DelayedPublish(context);
+    }
+
+    /** Like {@link #check}, for a message outside of a batch, which may also be a delayed one. */
+    public @Nullable ApiError checkSingle(IncomingMessage incoming) {
+        return DelayedPublish.isAskedIn(incoming.headers()) ? delayed.convert(incoming) : check(incoming, Map.of());
     }
 
     /** A subject as a key of {@code staged}: one character per byte. */
@@ -48,6 +55,9 @@ public final class ScheduleChecks {
         PublishHeaders headers = incoming.headers();
         if (headers.isEmpty()) {
             return null;
+        }
+        if (DelayedPublish.isAskedIn(headers)) {
+            return DelayedPublish.invalid("publish it outside of a batch");
         }
         StreamConfig config = context.config();
         JetStreamError error = schedule(incoming, config);

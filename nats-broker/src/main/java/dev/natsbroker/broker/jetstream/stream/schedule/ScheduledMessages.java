@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
@@ -14,7 +15,9 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoTime;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ClockWatch;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -72,13 +75,26 @@ public final class ScheduledMessages {
         }
     }
 
+    /** A message that no consumer wants has taken a sequence. If it was delayed, it must not fire again. */
+    public void skipped(long sequence, IncomingMessage incoming) {
+        if (DelayedSubjects.areSchedulerOf(incoming.headers())) {
+            end(sequence, incoming.headers());
+        }
+    }
+
     /** Removes the schedule that has fired for the last time with this message, or that it cancels. */
     private void end(long sequence, PublishHeaders from) {
         if (!from.is(PublishHeader.SCHEDULE_NEXT, ScheduleChecks.PURGE)) {
             return;
         }
         byte[] scheduler = from.copy(PublishHeader.SCHEDULER);
-        if (scheduler.length > 0 && store.countOf(scheduler, 0, scheduler.length) > 0) {
+        if (DelayedSubjects.areSchedulerOf(from)) {
+            // A purge would visit all other schedules, and count as a miss of the consumers.
+            long waiting = store.lastOf(scheduler, 0, scheduler.length);
+            if (waiting > 0) {
+                context.store().remove(waiting, false);
+            }
+        } else if (scheduler.length > 0 && store.countOf(scheduler, 0, scheduler.length) > 0) {
             purges.begin(scheduler, sequence + 1, 0, MissCause.ROLLUP);
         }
     }
@@ -127,7 +143,13 @@ public final class ScheduledMessages {
     }
 
     /** A message was removed. */
-    public void removed(long sequence, byte[] subject, int offset, int length) {
+    public void removed(long sequence, byte[] subject, int offset, int length, @Nullable MissCause cause) {
+        if (cause != null && cause != MissCause.DELETE && DelayedSubjects.contain(subject, offset, length)) {
+            context.refused(
+                    Level.WARN,
+                    RefusalCause.MESSAGE_MISSED,
+                    "has removed the delayed message " + sequence + " before it was due: raise its " + cause.label());
+        }
         if (table.size() > 0) {
             String key = ScheduleChecks.key(subject, offset, length);
             ScheduleTable.Entry entry = table.get(key);
