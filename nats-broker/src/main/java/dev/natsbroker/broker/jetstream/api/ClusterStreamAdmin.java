@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The streams of a cluster: the meta leader decides in the catalog, and asks the leaders of the streams for their infos.
@@ -94,12 +95,13 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     /** The stream's leader checks the update against the consumers, which the catalog does not have. */
     @Override
-    public CompletableFuture<String> update(JetStreamAccount account, StreamConfigRequest request, String name) {
+    public CompletableFuture<String> update(
+            JetStreamAccount account, StreamConfigRequest request, String name, @Nullable String expectedRevision) {
         StreamKey key = new StreamKey(account.name(), name);
-        StreamConfig config = decisions().admission(account).forUpdate(request, name);
+        StreamConfig config = decisions().admission(account).forUpdate(request, name, expectedRevision);
         return queries()
                 .check(catalog().require(key), config)
-                .thenCompose(fits -> decisions().update(account, request, name))
+                .thenCompose(fits -> decisions().update(account, request, name, expectedRevision))
                 .thenCompose(revision -> infoOf(key));
     }
 

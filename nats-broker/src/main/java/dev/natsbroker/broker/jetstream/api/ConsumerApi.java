@@ -5,13 +5,16 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Revision;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.PriorityRules;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.json.Unsigned;
+import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 record ConsumerApi(ApiContext context) {
     private static final int STREAM = 2;
     private static final int CONSUMER = 3;
+    private static final String REWIND_HEADER = "Broker-Rewind";
 
     List<ApiEndpoint> endpoints() {
         return List.of(
@@ -93,15 +97,24 @@ record ConsumerApi(ApiContext context) {
         return request.entry(STREAM)
                 .submit(consumers -> {
                     ConsumerEntry consumer = consumers.find(name);
-                    return consumer == null
-                            ? missing(consumers)
-                            : consumers.whenShown(List.of(consumer), shown(consumer, context));
+                    if (consumer == null) {
+                        return missing(consumers);
+                    }
+                    String revision = request.header(Revision.SHOW_HEADER) == null
+                            ? null
+                            : Revision.of(consumer.config()).digest();
+                    return consumers.whenShown(List.of(consumer), new Found(shown(consumer, context), revision));
                 })
-                .thenApplyAsync(info -> ApiResponse.of("consumer_info_response", info), context.lane());
+                .thenApplyAsync(
+                        found -> ApiResponse.of("consumer_info_response")
+                                .inline(found.info)
+                                .optional("revision", found.revision)
+                                .build(),
+                        context.lane());
     }
 
     /** The consumer may have been deleted just now, which a crash could undo. */
-    private static CompletableFuture<ConsumerInfo> missing(StreamConsumers consumers) {
+    private static CompletableFuture<Found> missing(StreamConsumers consumers) {
         return consumers.whenShown(consumers).thenApply(shown -> {
             throw JetStreamError.CONSUMER_NOT_FOUND.toException();
         });
@@ -196,7 +209,8 @@ record ConsumerApi(ApiContext context) {
             ApiRequest request, StreamConsumers consumers, ConsumerEntry consumer) {
         request.requireLevel();
         ResetRequest wanted = request.readLeniently(ResetRequest.class);
-        long sequence = consumer.reset(wanted.seq);
+        long backTo = rewindOf(request);
+        long sequence = backTo == 0 ? consumer.reset(wanted.seq) : consumer.rewind(backTo);
         ApiResponse response = ApiResponse.of("consumer_reset_response")
                 .inline(shown(consumer, context))
                 .member("reset_seq", sequence)
@@ -206,6 +220,22 @@ record ConsumerApi(ApiContext context) {
         }
         return consumers.whenDurable(consumer.position(), response);
     }
+
+    /** The stream sequence that a reset or an update asks to go back to; 0 if it names none. */
+    static long rewindOf(ApiRequest request) {
+        String sequence = request.header(REWIND_HEADER);
+        if (sequence != null && !sequence.matches("[1-9]\\d{0,17}")) {
+            throw new ApiError(
+                            400,
+                            JetStreamError.BAD_REQUEST.errCode(),
+                            REWIND_HEADER + " is " + Subjects.quote(sequence)
+                                    + ", but must be a stream sequence from 1")
+                    .toException();
+        }
+        return sequence == null ? 0 : Long.parseLong(sequence);
+    }
+
+    private record Found(ConsumerInfo info, @Nullable String revision) {}
 
     private record ListRequest(long offset) {}
 

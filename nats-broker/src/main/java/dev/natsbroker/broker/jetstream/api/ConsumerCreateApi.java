@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.CreateConsumerRequest;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Revision;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ExtensionUpdates;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -21,7 +22,7 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
     private static final String TYPE = "consumer_create_response";
 
     /** The result for the response; includes the stream's identity if the consumer belongs to a source. */
-    private record Made(ConsumerInfo info, @Nullable StreamIdentity identity) {}
+    private record Made(ConsumerInfo info, @Nullable StreamIdentity identity, boolean isRewound) {}
 
     List<ApiEndpoint> endpoints() {
         return List.of(
@@ -121,16 +122,25 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
         StreamEntry stream = request.account().require(wanted.stream());
         SubjectFilter filter = SubjectFilter.of(config.filters());
         int covered = ConsumerConfigRules.coveredFilter(config);
+        String expected = request.header(Revision.EXPECTED_HEADER);
+        long backTo = ConsumerApi.rewindOf(request);
+        boolean rewinds = backTo > 0
+                && new DestinationGuard(request).mayRequest("CONSUMER.RESET." + wanted.stream() + '.' + config.name());
         return stream.submit(consumers -> consumers.stream().operations().prepare(config, filter, covered))
                 .thenCompose(ready -> ready.isLong()
                         ? CompletableFuture.supplyAsync(ready::sort, context.writer())
                         : CompletableFuture.completedFuture(ready.sort()))
                 .thenCompose(ready -> stream.ask(consumers -> ready.during(() -> {
                     StreamIdentity.check(request, consumers.stream(), config);
+                    ConsumerConfig before = present(stream, config);
+                    if (expected != null) {
+                        Revision.of(before).require(expected);
+                    }
                     // Take the info immediately: clients treat num_pending of this response as the number of messages
                     // they will get.
                     ConsumerEntry consumer = consumers.create(config, wanted.action(), wanted.pedantic());
-                    var made = consumers.whenDurable(consumer.position(), made(consumers, consumer));
+                    boolean isRewound = rewinds && before != null && consumer.rewindForAddedSubjects(before, backTo);
+                    var made = consumers.whenDurable(consumer.position(), made(consumers, consumer, isRewound));
                     // Another filter may have left messages without interest.
                     return consumers.stream().swept().thenCompose(swept -> made);
                 })))
@@ -138,13 +148,16 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
                 .thenApplyAsync(ConsumerCreateApi::response, context.lane());
     }
 
-    private Made made(StreamConsumers consumers, ConsumerEntry consumer) {
+    private Made made(StreamConsumers consumers, ConsumerEntry consumer, boolean isRewound) {
         StreamIdentity identity = consumer.config().sourcing() ? StreamIdentity.of(consumers.stream()) : null;
-        return new Made(ConsumerApi.shown(consumer, context), identity);
+        return new Made(ConsumerApi.shown(consumer, context), identity, isRewound);
     }
 
     private static ApiResponse response(Made made) {
-        ApiResponse response = ApiResponse.of(TYPE, made.info);
+        ApiResponse response = ApiResponse.of(TYPE)
+                .inline(made.info)
+                .optional("rewound", made.isRewound)
+                .build();
         return made.identity == null ? response : made.identity.addTo(response);
     }
 }

@@ -63,6 +63,12 @@ record DestinationGuard(ApiRequest request) {
         requirePermission(DELIVER, subject);
     }
 
+    /** Whether the sender is known to be permitted another request of the API, whose work this one would do too. */
+    boolean mayRequest(String name) {
+        byte[] subject = (ApiRequest.PREFIX + name).getBytes(StandardCharsets.UTF_8);
+        return !isOfOtherAccount() && senders().allMatch(sender -> sender.mayPublish(subject, 0, subject.length));
+    }
+
     /** A backup with a subject of an API is restored like a store is opened: nothing is published there. */
     void admitRestored(StreamConfig stream, Collection<ConsumerConfig> consumers) {
         String destination = destinationOf(stream);

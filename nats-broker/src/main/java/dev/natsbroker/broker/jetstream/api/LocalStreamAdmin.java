@@ -52,8 +52,9 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     }
 
     @Override
-    public CompletableFuture<String> update(JetStreamAccount account, StreamConfigRequest request, String name) {
-        return account.update(request, name)
+    public CompletableFuture<String> update(
+            JetStreamAccount account, StreamConfigRequest request, String name, @Nullable String expectedRevision) {
+        return account.update(request, name, expectedRevision)
                 .thenCompose(LocalStreamAdmin::infoOf)
                 .thenApplyAsync(this::json, context.lane());
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which streams exist: this server alone ({@link LocalStreamAdmin}), or the meta group of its cluster ({@link ClusterStreamAdmin}). The
@@ -68,8 +69,9 @@ interface StreamAdmin {
     /** Creates a stream, or finds one with the same configuration. */
     CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request);
 
-    /** Updates a stream; returns its info. */
-    CompletableFuture<String> update(JetStreamAccount account, StreamConfigRequest request, String name);
+    /** Updates a stream, unless it has another {@link Revision} than an expected one; returns its info. */
+    CompletableFuture<String> update(
+            JetStreamAccount account, StreamConfigRequest request, String name, @Nullable String expectedRevision);
 
     /** Applies a silence to the current configuration of a stream. */
     CompletableFuture<?> silence(JetStreamAccount account, String name, SilenceRequest silence);

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Revision;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
@@ -80,7 +81,8 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
                 : new StreamConfigRequest(ExtensionUpdates.keeping(present, sent.config()), sent.pedantic());
         admitDestinations(request, wanted.config());
         return guard.admit(request, wanted.config())
-                .thenCompose(admitted -> admin.update(request.account(), wanted, request.token(STREAM)))
+                .thenCompose(admitted -> admin.update(
+                        request.account(), wanted, request.token(STREAM), request.header(Revision.EXPECTED_HEADER)))
                 .thenApply(info -> ApiResponse.of("stream_update_response", info));
     }
 
@@ -108,7 +110,13 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         return entry.submit(consumers -> show(consumers.stream().operations(), details, subjects, deleted))
                 .thenCompose(shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers))))
                 .thenApplyAsync(
-                        info -> infoResponse(shown(info, alternates), subjects, deleted, details.offset),
+                        info -> infoResponse(shown(info, alternates), subjects, deleted, details.offset)
+                                .optional(
+                                        "revision",
+                                        request.header(Revision.SHOW_HEADER) == null
+                                                ? null
+                                                : Revision.of(info.config()).digest())
+                                .build(),
                         request.body().length > 0 ? context.writer() : context.lane());
     }
 
@@ -126,14 +134,13 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         return StreamInfos.withAlternates(StreamInfos.shown(led, context.serverVersion()), alternates);
     }
 
-    private static ApiResponse infoResponse(
+    private static ApiResponse.Builder infoResponse(
             StreamInfo info, SubjectCounts subjects, DeletedSequences deleted, long offset) {
 
         ListPage<Integer> page = subjects.page(offset, SUBJECTS_MAX);
         return ApiResponse.of("stream_info_response")
                 .inline(subjects.isEmpty() ? ListPage.ZERO : page.paging())
-                .inline(StreamInfos.withDetails(info, subjects.of(page.items()), deleted.first()))
-                .build();
+                .inline(StreamInfos.withDetails(info, subjects.of(page.items()), deleted.first()));
     }
 
     private CompletionStage<ApiResponse> delete(ApiRequest request) {

@@ -491,7 +491,7 @@ public final class Consumer implements StreamListener {
      * @throws dev.natsbroker.broker.jetstream.model.JetStreamException if the deliver policy does not allow it
      */
     public long reset(long sequence) {
-        long from = context.store.query(() -> new ResetRules(context).check(sequence));
+        long from = context.store.query(() -> resetRules().check(sequence));
         acks.settle(); // otherwise an ack in this batch would count as activity after the reset
         extensions.abandonHeld("the consumer was reset");
         extensions.rewind(from, sequence == 0);
@@ -506,6 +506,11 @@ public final class Consumer implements StreamListener {
         context.stream.interestLost(context.filter(), context.store.firstSequence());
         schedule();
         return from;
+    }
+
+    /** Where a reset may go. */
+    public ResetRules resetRules() {
+        return new ResetRules(context);
     }
 
     /** Unpins the pinned client. */

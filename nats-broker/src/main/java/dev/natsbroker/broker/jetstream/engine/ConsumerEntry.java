@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -126,6 +127,25 @@ public final class ConsumerEntry {
     /** Restarts delivery at {@code sequence}, or at the ack floor if it is 0; returns the start sequence. */
     public long reset(long sequence) {
         return consumer.reset(sequence);
+    }
+
+    /** As {@link #reset}, but passes no message that is undelivered or unacknowledged. */
+    public long rewind(long sequence) {
+        return reset(consumer.resetRules().notForward(sequence));
+    }
+
+    /**
+     * Goes back to the first message from {@code sequence} on that it has passed for lack of a subject that an update has just added, if there is one.
+     *
+     * @return false if it cannot, as with the deliver policy new; the update stands
+     */
+    public boolean rewindForAddedSubjects(ConsumerConfig before, long sequence) {
+        try {
+            consumer.resetRules().firstSkipped(before.filters(), sequence).ifPresent(this::rewind);
+            return true;
+        } catch (JetStreamException refusal) {
+            return false;
+        }
     }
 
     /** Stops the consumer, retaining only the state that a restart would recover. */

@@ -336,9 +336,10 @@ public final class JetStreamAccount {
      *
      * @throws JetStreamException if the change is rejected; nothing has changed then
      */
-    public CompletableFuture<StreamEntry> update(StreamConfigRequest request, String name) {
+    public CompletableFuture<StreamEntry> update(
+            StreamConfigRequest request, String name, @Nullable String expectedRevision) {
         context.lane().requireCurrent();
-        StreamConfig config = admission().forUpdate(request, name);
+        StreamConfig config = admission().forUpdate(request, name, expectedRevision);
         return change(require(name), config);
     }
 

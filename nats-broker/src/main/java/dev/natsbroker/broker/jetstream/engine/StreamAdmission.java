@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.Revision;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
@@ -12,6 +13,7 @@ import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.rules.StreamUpdateRules;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an account may have a stream: checks its configuration, its subjects against those of the other streams, and the limits of
@@ -44,7 +46,10 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
     }
 
     /** The configuration of the stream with this name after the update. */
-    public StreamConfig forUpdate(StreamConfigRequest request, String name) {
+    public StreamConfig forUpdate(StreamConfigRequest request, String name, @Nullable String expectedRevision) {
+        if (expectedRevision != null) {
+            Revision.of(streams.find(name)).require(expectedRevision);
+        }
         ServerLimits limits = limitsOf(request.config());
         StreamUpdateRules.checkRequest(request.config(), name, request.pedantic(), streams, limits);
         StreamConfig before = streams.find(name);

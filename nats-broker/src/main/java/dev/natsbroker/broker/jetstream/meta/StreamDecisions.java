@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and deletes streams in the catalog. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}. */
 public record StreamDecisions(MetaContext meta) {
@@ -48,9 +49,10 @@ public record StreamDecisions(MetaContext meta) {
     }
 
     /** Changes a stream; it moves if its servers do not fit any more. */
-    public CompletableFuture<Long> update(JetStreamAccount account, StreamConfigRequest request, String name) {
+    public CompletableFuture<Long> update(
+            JetStreamAccount account, StreamConfigRequest request, String name, @Nullable String expectedRevision) {
         return meta.group().decide(change -> {
-            StreamConfig config = admission(account).forUpdate(request, name);
+            StreamConfig config = admission(account).forUpdate(request, name, expectedRevision);
             change.streams()
                     .add(placedFor(meta.catalog().require(new StreamKey(account.name(), name)), config, change)
                             .with(config));

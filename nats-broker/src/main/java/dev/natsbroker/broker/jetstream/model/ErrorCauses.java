@@ -83,7 +83,7 @@ public final class ErrorCauses {
 
     /** For a request to the API. */
     public static RefusalCause ofRequest(ApiError error) {
-        if (error.code() == NOT_FOUND || isOneOf(ROUTINE, error)) {
+        if (error.code() == NOT_FOUND || error.code() == CONFLICT || isOneOf(ROUTINE, error)) {
             return RefusalCause.REQUEST_DECLINED;
         }
         if (isOneOf(NO_STORAGE, error) || isOneOf(LIMITS, error)) {
