@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -44,6 +45,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.messaging.handler.annotation.SendTo;
 
@@ -238,6 +240,31 @@ class PermissionsTest {
                         .isEqualTo(Status.UP);
                 assertThat(health(context).getDetails()).containsKey("denied");
             });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"create, shop-inbox.>", "none, shop-inbox.*.*"})
+    void shouldBeUpAsASenderThatMayOnlyPublish(String provision, String inboxes) {
+        try (NatsBroker server = server("permissions: {publish: 'invoices.*', subscribe: '" + inboxes + "'}")) {
+            ApplicationContextRunner sender =
+                    application(Object.class).withPropertyValues("nats.servers=" + server.clientUri());
+            sender.withPropertyValues("nats.username=operator")
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            TestPropertyValues own = TestPropertyValues.of(
+                    "nats.jetstream.provision=" + provision, "nats.jetstream.provision-timeout=100ms");
+            sender.withInitializer(context -> own.applyTo(context.getEnvironment(), TestPropertyValues.Type.MAP, "own"))
+                    .run(context -> {
+                        context.getBean(JetStreamOperations.class).publish("invoices.1", "tea");
+                        context.getBean(JetStreamOperations.class)
+                                .publishAsync("invoices.1", "tea")
+                                .join();
+
+                        assertThat(health(context).getStatus())
+                                .as("%s", health(context))
+                                .isEqualTo(Status.UP);
+                    });
         }
     }
 }

@@ -58,7 +58,7 @@ record DeclaredPermissions(PermissionList list, String api, Provision provision,
 
     private void addPartitions(StreamConfiguration declared, Partitioning partitioning) {
         String name = partitioning.stream();
-        on(name).find(provision == Provision.NONE ? Need.NEEDED : Need.ESSENTIAL);
+        on(name).find(Need.NEEDED);
         for (int number = 0; number < partitioning.count(); number++) {
             on(partitioning.streamOf(number)).find(number == 0 ? Need.ESSENTIAL : Need.NEEDED);
             provision(partitioning.configure(declared, number));
@@ -72,7 +72,9 @@ record DeclaredPermissions(PermissionList list, String api, Provision provision,
     /** A server lets nobody make it publish where they may not publish themselves. */
     private void provision(StreamConfiguration stream) {
         String name = String.valueOf(stream.getName());
-        on(name).provision(provision);
+        // A sender learns from its publishes whether the stream is there.
+        boolean isForListeners = listeners.read(name) || listeners.sendDeadLettersTo(stream);
+        on(name).provision(provision, isForListeners ? Need.ESSENTIAL : Need.NEEDED);
         String deadLetters = BrokerMetadata.DEAD_LETTER.configured(stream.getMetadata());
         if (provision.mayCreate() && deadLetters != null && !deadLetters.equals("none")) {
             list.publish(
@@ -89,7 +91,7 @@ record DeclaredPermissions(PermissionList list, String api, Provision provision,
     }
 
     private void addConsumer(StreamPermissions stream, ConsumerDeclaration consumer) {
-        stream.findConsumer(consumer.name());
+        stream.findConsumer(Need.NEEDED, consumer.name());
         if (provision.mayCreate()) {
             // A listener also tries updates that it can do without, and reports a missing consumer itself.
             stream.createConsumer(listeners.use(consumer) ? Need.NEEDED : Need.ESSENTIAL, consumer.name());

@@ -90,7 +90,7 @@ final class ListenerPermissions {
     private static void addDurable(StreamPermissions stream, ConsumerSettings consumer, ListenerSettings settings) {
         String name = Objects.requireNonNull(consumer.consumer());
         stream.find(Need.ESSENTIAL);
-        stream.findConsumer(name);
+        stream.findConsumer(Need.ESSENTIAL, name);
         if (consumer.provision().mayCreate()) {
             stream.createConsumer(Need.NEEDED, name);
         }

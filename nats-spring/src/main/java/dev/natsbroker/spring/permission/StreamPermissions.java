@@ -29,20 +29,21 @@ record StreamPermissions(PermissionList list, String api, String stream) {
         list.publish(need, "find the stream", api + "STREAM.INFO." + stream);
     }
 
-    void provision(Provision provision) {
-        find(provision == Provision.NONE ? Need.OPTIONAL : Need.ESSENTIAL);
+    /** @param need to look after a stream that exists */
+    void provision(Provision provision, Need need) {
+        find(provision == Provision.NONE ? Need.OPTIONAL : need);
         if (provision.mayCreate()) {
             list.publish(Need.ESSENTIAL, "create the stream", api + "STREAM.CREATE." + stream);
         }
         if (provision.mayUpdate()) {
-            list.publish(Need.ESSENTIAL, "update the stream", api + "STREAM.UPDATE." + stream);
+            list.publish(need, "update the stream", api + "STREAM.UPDATE." + stream);
         } else if (provision.mayCreate()) {
             list.publish(Need.OPTIONAL, "add replicas when a server joins late", api + "STREAM.UPDATE." + stream);
         }
     }
 
-    void findConsumer(String consumer) {
-        list.publish(Need.ESSENTIAL, "find the consumer", api + "CONSUMER.INFO." + stream + "." + consumer);
+    void findConsumer(Need need, String consumer) {
+        list.publish(need, "find the consumer", api + "CONSUMER.INFO." + stream + "." + consumer);
     }
 
     /** jnats appends a single filter to the subject, and uses the older subject for several. The filters can be those of another release. */

@@ -70,13 +70,13 @@ public final class UserPermissions {
     /** A key-value bucket that the starter creates when it first needs it. */
     public void addBucket(String name) {
         StreamPermissions bucket = new StreamPermissions(list, api, StreamPermissions.ofBucket(name));
-        bucket.provision(Provision.CREATE);
+        bucket.provision(Provision.CREATE, Need.ESSENTIAL);
         bucket.useBucket();
     }
 
     public void addSchemaBucket(String name, boolean registers, Provision provision) {
         StreamPermissions bucket = new StreamPermissions(list, api, StreamPermissions.ofBucket(name));
-        bucket.provision(registers && provision.mayCreate() ? Provision.CREATE : Provision.VALIDATE);
+        bucket.provision(registers && provision.mayCreate() ? Provision.CREATE : Provision.VALIDATE, Need.ESSENTIAL);
         bucket.getMessages(Need.ESSENTIAL, "look up schemas");
         if (registers) {
             bucket.writeBucket();
