@@ -22,6 +22,9 @@ public class NatsProperties extends NatsConnectionProperties {
     /** Whether to log the permissions that the application needs, as a block for nats.conf. */
     private boolean printPermissions;
 
+    /** Whether objects are sent with the header Payload-Class. */
+    private boolean payloadClassHeader = true;
+
     /** Additional connections by name, with the same properties as the default connection. */
     private Map<String, NatsConnectionProperties> connections = new LinkedHashMap<>();
 
@@ -85,6 +88,16 @@ public class NatsProperties extends NatsConnectionProperties {
     /** @since 0.6.0 */
     public void setPrintPermissions(boolean printPermissions) {
         this.printPermissions = printPermissions;
+    }
+
+    /** @since 0.7.0 */
+    public boolean isPayloadClassHeader() {
+        return payloadClassHeader;
+    }
+
+    /** @since 0.7.0 */
+    public void setPayloadClassHeader(boolean payloadClassHeader) {
+        this.payloadClassHeader = payloadClassHeader;
     }
 
     public Map<String, NatsConnectionProperties> getConnections() {

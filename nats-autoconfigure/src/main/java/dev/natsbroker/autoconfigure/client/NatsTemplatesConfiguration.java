@@ -59,6 +59,7 @@ class NatsTemplatesConfiguration {
     @Bean
     @ConditionalOnMissingBean
     PayloadConverters natsPayloadConverters(ConfigurableListableBeanFactory beans, NatsProperties properties) {
-        return PayloadFormats.converters(beans, properties.getCloudEvents().getMode());
+        return PayloadFormats.converters(beans, properties.getCloudEvents().getMode())
+                .withPayloadClassHeader(properties.isPayloadClassHeader());
     }
 }

@@ -64,7 +64,7 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
             given.forEach(all::put);
         }
         describe(payload, givenType, all);
-        PayloadClasses.describe(content, payload, all);
+        PayloadClasses.describe(content, payload, all, converters.namesClasses());
         if (subject != null && payload.id() != null) {
             putMessageId(all, payload.id(), subject);
         }

@@ -66,10 +66,11 @@ public final class PayloadClasses {
     }
 
     /** Replaces a name that was copied from a received message. Text and bytes keep it, since they may be that message's payload. */
-    static void describe(@Nullable Object value, Payload written, Headers headers) {
-        if (written.headers() != null && CloudEventHeaders.declareEvent(headers)) {
+    static void describe(@Nullable Object value, Payload written, Headers headers, boolean namesClasses) {
+        boolean isObject = value != null && !(value instanceof CharSequence || value instanceof byte[]);
+        if ((isObject && !namesClasses) || (written.headers() != null && CloudEventHeaders.declareEvent(headers))) {
             headers.remove(HEADER);
-        } else if (value != null && !(value instanceof CharSequence || value instanceof byte[])) {
+        } else if (value != null && isObject) {
             headers.put(HEADER, HEADER_VALUES.get(value.getClass()));
         }
     }

@@ -21,6 +21,7 @@ public final class PayloadConverters {
 
     private final List<PayloadConverter> converters;
     private final MessageConverterBeans beans;
+    private final boolean namesClasses;
 
     /** Creates an instance that supports only byte arrays and strings. */
     public PayloadConverters() {
@@ -47,6 +48,28 @@ public final class PayloadConverters {
         all.addAll(last);
         this.converters = List.copyOf(all);
         this.beans = beans;
+        this.namesClasses = true;
+    }
+
+    private PayloadConverters(PayloadConverters other, boolean namesClasses) {
+        this.converters = other.converters;
+        this.beans = other.beans;
+        this.namesClasses = namesClasses;
+    }
+
+    /**
+     * Returns a copy that sends objects with or without the header {@code Payload-Class}.
+     *
+     * @since 0.7.0
+     */
+    public PayloadConverters withPayloadClassHeader(boolean isSent) {
+        return new PayloadConverters(this, isSent);
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public boolean namesClasses() {
+        return namesClasses;
     }
 
     /**
