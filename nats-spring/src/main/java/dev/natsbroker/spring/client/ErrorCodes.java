@@ -30,6 +30,7 @@ public final class ErrorCodes {
     private static final int STORE_FAILED = 10077;
 
     public static final int ROLLUP_FAILED = 10111;
+    public static final int WORK_QUEUE_OVERLAP = 10100;
     public static final int STREAM_OFFLINE = 10118;
     public static final int NO_LIMITS = 10120;
     /** An earlier attempt with this message id is still being replicated. */
@@ -45,6 +46,8 @@ public final class ErrorCodes {
     public static final int PRODUCER_OVERTAKEN = 11002;
     /** The stream no longer knows whether it has stored this message of the producer. */
     public static final int PRODUCER_FORGOTTEN = 11003;
+
+    public static final int OUTDATED_REVISION = 11004;
 
     /** This constant and the next are status codes. */
     private static final int TOO_MANY_REQUESTS = 429;

@@ -153,13 +153,14 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         ListenerAdvice.Listener listener =
                 new ListenerAdvice.Listener(getId(), acknowledges(wanted, how), inbox, beans);
         boolean starts = autoStartup(defaults);
+        HandlerSelector selector = listenerClass == null ? null : listenerClass.selector(subjects, defaults);
         JetStreamListenerContainer container = isBatch()
                 ? new JetStreamListenerContainer(
                         connection(defaults), wanted, how, starts, batchHandler(defaults, listener, once))
                 : new JetStreamListenerContainer(
-                        connection(defaults), wanted, how, starts, handler(defaults, how, listener, once));
-        if (listenerClass != null) {
-            container.setSelector(listenerClass.selector(subjects, defaults));
+                        connection(defaults), wanted, how, starts, handler(defaults, how, listener, once, selector));
+        if (selector != null) {
+            container.setSelector(selector);
         }
         container.setStreamDefinitions(jetStream.getStreamDefinitions());
         container.setScheduler(jetStream.getScheduler());
@@ -307,18 +308,19 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
             NatsListenerContainerFactory defaults,
             ListenerSettings how,
             ListenerAdvice.Listener listener,
-            @Nullable InboxHandlers once) {
+            @Nullable InboxHandlers once,
+            @Nullable HandlerSelector selector) {
         if (handler != null) {
             return handler;
         }
-        JetStreamMethodHandler each = methodHandler(defaults, how);
+        JetStreamMethodHandler each = methodHandler(defaults, how, selector);
         each.setAdvice(called -> adviceOf(called, listener));
         return once == null ? each : once.wrap(each);
     }
 
-    private JetStreamMethodHandler methodHandler(NatsListenerContainerFactory defaults, ListenerSettings how) {
-        if (listenerClass != null) {
-            HandlerSelector selector = listenerClass.selector(subjects, defaults);
+    private JetStreamMethodHandler methodHandler(
+            NatsListenerContainerFactory defaults, ListenerSettings how, @Nullable HandlerSelector selector) {
+        if (selector != null) {
             selector.methods()
                     .forEach(each -> each.method().checkArguments(ListenerKind.STREAM, each.patterns(subjects)));
             return new JetStreamMethodHandler(

@@ -37,6 +37,10 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     public static final String BEAN_NAME = "natsListenerEndpointRegistry";
 
     private final Lock lock = new ReentrantLock();
+
+    /** Listeners read it when they start, without the lock. */
+    private final Map<String, JetStreamListenerContainer> ofStreams = new ConcurrentHashMap<>();
+
     private final Map<String, NatsListenerContainer> containers = new ConcurrentHashMap<>();
     private final Map<String, Supplier<List<ListenerOperation>>> operations = new ConcurrentSkipListMap<>();
 
@@ -75,7 +79,10 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         try {
             requireFree(endpoint.getId());
             NatsListenerContainer container = factory.createContainer(endpoint);
-            SharedConsumers.check(container, containers.values());
+            if (container instanceof JetStreamListenerContainer listener) {
+                ofStreams.put(endpoint.getId(), listener);
+                listener.setOtherListeners(new SharedConsumers(listener, ofStreams.values()));
+            }
             if (container instanceof AbstractNatsListenerContainer publishing) {
                 publishing.setApplicationEventPublisher(events);
             }
@@ -126,6 +133,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
             NatsListenerContainer container = containers.remove(id);
             stoppedWhileRunning.remove(id);
             operations.remove(id);
+            ofStreams.remove(id);
             if (container != null) {
                 container.stop();
             }

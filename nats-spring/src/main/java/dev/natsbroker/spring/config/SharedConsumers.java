@@ -1,57 +1,63 @@
 package dev.natsbroker.spring.config;
 
-import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.topology.OtherListeners;
 import dev.natsbroker.spring.topology.SubjectFilters;
 import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the listeners of one application that name the same consumer, as they would name one group in Kafka. */
-final class SharedConsumers {
+/** Compares a listener with the others of its application, which may name the same consumer as they would name one group in Kafka. */
+record SharedConsumers(JetStreamListenerContainer own, Collection<JetStreamListenerContainer> all)
+        implements OtherListeners {
     private static final Logger log = LoggerFactory.getLogger(SharedConsumers.class);
 
-    private SharedConsumers() {}
-
-    /**
-     * Listeners that are started by hand may be alternatives, and are not compared.
-     *
-     * @throws IllegalArgumentException if one of {@code others} has the same consumer and other subjects
-     */
-    static void check(NatsListenerContainer added, Collection<NatsListenerContainer> others) {
-        for (NatsListenerContainer other : others) {
-            if (other instanceof JetStreamListenerContainer first
-                    && added instanceof JetStreamListenerContainer second
-                    && first.isAutoStartup()
-                    && second.isAutoStartup()
-                    && share(first, second)) {
-                report(first, second);
-            }
-        }
+    @Override
+    public void check() {
+        onItsStream(true).filter(JetStreamListenerContainer::isReceiving).forEach(this::report);
     }
 
-    private static boolean share(JetStreamListenerContainer first, JetStreamListenerContainer second) {
-        return first.getConsumerSettings().mode() != DeliveryMode.ORDERED
-                && second.getConsumerSettings().mode() != DeliveryMode.ORDERED
-                && first.getSources().equals(second.getSources())
-                && first.getConnectionFactory() == second.getConnectionFactory()
-                && first.getListenerSettings()
-                        .jetStreamOptions()
-                        .getPrefix()
-                        .equals(second.getListenerSettings().jetStreamOptions().getPrefix());
+    @Override
+    public boolean willConflict() {
+        return onItsStream(true)
+                .anyMatch(other -> other.isAutoStartup() && !subjectsOf(other).isSameAs(subjectsOf(own)));
     }
 
-    private static void report(JetStreamListenerContainer first, JetStreamListenerContainer second) {
-        ConsumerSettings consumer = first.getConsumerSettings();
-        SubjectFilters ofFirst = SubjectFilters.of(consumer.filterSubjects());
-        SubjectFilters ofSecond = SubjectFilters.of(second.getConsumerSettings().filterSubjects());
-        String sharing = "Listeners '" + first.getId() + "' and '" + second.getId() + "' both use consumer '"
-                + consumer.consumer() + "' of stream '" + consumer.stream() + "'";
-        if (!ofFirst.covers(ofSecond) || !ofSecond.covers(ofFirst)) {
+    @Override
+    public List<String> subjectsOfOtherConsumers() {
+        return onItsStream(false)
+                .flatMap(other -> subjectsOf(other).subjects().stream())
+                .toList();
+    }
+
+    private Stream<JetStreamListenerContainer> onItsStream(boolean withItsConsumer) {
+        ConsumerSettings consumer = own.getConsumerSettings();
+        return all.stream()
+                .filter(other -> other != own && streamOf(other).equals(streamOf(own)))
+                .filter(other -> consumer.mode() != DeliveryMode.ORDERED
+                        && other.getConsumerSettings().mode() != DeliveryMode.ORDERED)
+                .filter(other -> withItsConsumer == other.getSources().equals(own.getSources()));
+    }
+
+    private static List<Object> streamOf(JetStreamListenerContainer listener) {
+        String api = listener.getListenerSettings().jetStreamOptions().getPrefix();
+        return List.of(listener.getConnectionFactory(), api, listener.getConsumerSettings().stream());
+    }
+
+    private static SubjectFilters subjectsOf(JetStreamListenerContainer listener) {
+        return SubjectFilters.of(listener.getConsumerSettings().filterSubjects());
+    }
+
+    private void report(JetStreamListenerContainer other) {
+        String sharing = "Listeners '" + other.getId() + "' and '" + own.getId() + "' both use consumer '"
+                + own.getConsumerSettings().consumer() + "' of stream '" + own.getConsumerSettings().stream() + "'";
+        if (!subjectsOf(other).isSameAs(subjectsOf(own))) {
             throw new IllegalArgumentException(
-                    sharing + ", for the subjects " + ofFirst + " and " + ofSecond
+                    sharing + ", for the subjects " + subjectsOf(other) + " and " + subjectsOf(own)
                             + ", but a consumer has one set of subjects. Give each listener a consumer of its own, or make their methods the @JetStreamHandler methods of one class");
         }
         log.warn(

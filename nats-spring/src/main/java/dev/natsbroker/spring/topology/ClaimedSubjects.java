@@ -28,15 +28,6 @@ public record ClaimedSubjects(SubjectFilters subjects, long sequence) {
         return claimed == null ? filter : filter.and(claimed.subjects);
     }
 
-    /** Whether a listener has ever put back only its own of several lost subjects. One with more subjects cannot see that in the filter. */
-    static boolean werePartlyRestored(ConsumerConfiguration consumer) {
-        return StarterMetadata.SUBJECTS_PARTLY_RESTORED.isIn(consumer.getMetadata());
-    }
-
-    static ConsumerConfiguration markPartlyRestored(ConsumerConfiguration consumer) {
-        return ConsumerMetadata.with(consumer, StarterMetadata.SUBJECTS_PARTLY_RESTORED.key(), "true");
-    }
-
     static @Nullable ClaimedSubjects in(ConsumerConfiguration consumer, StarterMetadata key) {
         List<String> words = List.of(key.in(consumer.getMetadata(), "").split(" ", -1));
         return words.get(0).matches("\\d{1,18}")

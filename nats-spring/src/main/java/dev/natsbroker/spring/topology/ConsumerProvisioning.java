@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.client.ConfigurationWriter;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -7,6 +8,8 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StreamConfiguration;
 import io.nats.client.support.JsonParseException;
 import java.io.IOException;
 import java.util.List;
@@ -25,12 +28,6 @@ public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerIn
     protected ConsumerProvisioning(
             Connection connection, JetStreamOptions options, Provision provision, Wisher wisher) {
         super(connection, options, provision, wisher);
-    }
-
-    /** Creates a provisioner for declared consumers. */
-    static ConsumerProvisioning<ConsumerDeclaration> ofDeclared(
-            Connection connection, JetStreamOptions options, Provision provision) {
-        return new Declared(connection, options, provision);
     }
 
     /** Returns the name of the consumer's stream. */
@@ -62,9 +59,33 @@ public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerIn
         }
     }
 
-    private static final class Declared extends ConsumerProvisioning<ConsumerDeclaration> {
-        Declared(Connection connection, JetStreamOptions options, Provision provision) {
+    /** Every update of a consumer passes here, within {@link ConfigurationWriter#changeConsumer}. */
+    protected static ConsumerInfo write(
+            ConfigurationWriter writer, ConsumerInfo present, ConsumerConfiguration wanted, long backTo)
+            throws IOException, JetStreamApiException {
+        boolean isDone = DeclaredFields.areEqual(wanted, present.getConsumerConfiguration());
+        ConsumerInfo written = isDone ? present : writer.update(present, wanted, backTo);
+        if (DroppedSubjects.endedAt(wanted, 0) == null) {
+            return written;
+        }
+        // Only now is it known how far the consumer has come with the subjects that it has dropped.
+        long last = Math.max(
+                present.getDelivered().getStreamSequence(),
+                written.getDelivered().getStreamSequence());
+        writer.changeConsumer(present.getStreamName(), present.getName(), now -> {
+            ConsumerConfiguration ended = DroppedSubjects.endedAt(now.getConsumerConfiguration(), last);
+            return ended == null ? now : writer.update(now, ended, 0);
+        });
+        return written;
+    }
+
+    /** Provisions declared consumers. */
+    static final class Declared extends ConsumerProvisioning<ConsumerDeclaration> {
+        private final Topology topology;
+
+        Declared(Connection connection, JetStreamOptions options, Provision provision, Topology topology) {
             super(connection, options, provision, Wisher.DECLARATION);
+            this.topology = topology;
         }
 
         @Override
@@ -93,14 +114,25 @@ public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerIn
         protected ConsumerInfo update(
                 JetStreamManagement jetStream, ConsumerDeclaration declared, ConsumerInfo existing)
                 throws IOException, JetStreamApiException {
-            if (!overwrites()) {
-                SkippedMessages.requireNone(
-                        jetStream,
-                        existing,
-                        SubjectFilters.of(updated(declared.configuration(), existing.getConsumerConfiguration())));
-            }
-            return new ConsumerUpdate(existing, present -> updated(declared.configuration(), present), overwrites())
-                    .send(jetStream);
+            List<String> handedOver = ofOtherWorkers(declared);
+            return writer().changeConsumer(declared.stream(), declared.name(), now -> {
+                ConsumerConfiguration wanted = new ConsumerUpdate(
+                                now, present -> updated(declared.configuration(), present), overwrites(), handedOver)
+                        .wanted();
+                long backTo = overwrites() ? 0 : SkippedMessages.requireNone(jetStream, now, SubjectFilters.of(wanted));
+                return write(writer(), now, wanted, handedOver.isEmpty() ? backTo : 1);
+            });
+        }
+
+        /** The subjects of the other declared consumers of its stream, if that is a work queue. */
+        private List<String> ofOtherWorkers(ConsumerDeclaration own) {
+            StreamConfiguration stream = topology.findStream(own.stream());
+            return topology.consumers().stream()
+                    .filter(each -> stream != null && stream.getRetentionPolicy() == RetentionPolicy.WorkQueue)
+                    .filter(each ->
+                            each.stream().equals(own.stream()) && !each.name().equals(own.name()))
+                    .flatMap(each -> SubjectFilters.of(each.configuration()).subjects().stream())
+                    .toList();
         }
 
         private static ConsumerConfiguration updated(ConsumerConfiguration declared, ConsumerConfiguration existing) {

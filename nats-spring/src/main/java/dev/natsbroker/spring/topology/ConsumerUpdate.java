@@ -1,10 +1,8 @@
 package dev.natsbroker.spring.topology;
 
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
-import java.io.IOException;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
@@ -22,58 +20,51 @@ public final class ConsumerUpdate {
     private final ConsumerConfiguration present;
     private final ConsumerConfiguration declared;
     private final boolean overwrites;
+    private final List<String> handedOver;
 
-    /** @param declaration sets the declared fields in a configuration */
-    public ConsumerUpdate(ConsumerInfo existing, UnaryOperator<ConsumerConfiguration> declaration, boolean overwrites) {
+    /**
+     * @param declaration sets the declared fields in a configuration
+     * @param handedOver the subjects that the same release declares for other consumers of a work queue, where only one can have each
+     */
+    public ConsumerUpdate(
+            ConsumerInfo existing,
+            UnaryOperator<ConsumerConfiguration> declaration,
+            boolean overwrites,
+            List<String> handedOver) {
         this.existing = existing;
         this.present = RelaxedLimit.restoreAll(existing.getConsumerConfiguration());
         this.declared = declaration.apply(present);
         this.overwrites = overwrites;
+        this.handedOver = handedOver;
     }
 
-    /** Sends nothing if nothing changes, because a server applies an update even over one that another instance has just made. */
-    public ConsumerInfo send(JetStreamManagement jetStream) throws IOException, JetStreamApiException {
+    public ConsumerConfiguration wanted() {
         ConsumerConfiguration updated = stillRelaxed(withClaims(overwrites ? declared : merged()));
-        if (overwrites && !SubjectFilters.of(updated).covers(ClaimedSubjects.withFilterOf(present))) {
-            return dropSubjects(jetStream, updated);
-        }
-        return DeclaredFields.areEqual(updated, existing.getConsumerConfiguration())
-                ? existing
-                : jetStream.updateConsumer(existing.getStreamName(), updated);
-    }
-
-    /** Takes two updates, because only the answer to the first tells how far the consumer has come with these subjects. */
-    private ConsumerInfo dropSubjects(JetStreamManagement jetStream, ConsumerConfiguration updated)
-            throws IOException, JetStreamApiException {
         SubjectFilters former = ClaimedSubjects.withFilterOf(present);
+        SubjectFilters remaining = ClaimedSubjects.withFilterOf(updated);
+        if (remaining.covers(former)) {
+            return updated;
+        }
         DroppedSubjects earlier = DroppedSubjects.in(present);
         if (earlier != null && existing.getNumAckPending() > 0) {
             former = former.and(earlier.subjects());
         }
-        SubjectFilters dropped = new SubjectFilters(former.outside(SubjectFilters.of(updated)));
-        String stream = existing.getStreamName();
-        ConsumerInfo narrowed = jetStream.updateConsumer(
-                stream, new DroppedSubjects(dropped, DroppedSubjects.UNKNOWN_SEQUENCE).addTo(updated));
-        long last = Math.max(
-                existing.getDelivered().getStreamSequence(),
-                narrowed.getDelivered().getStreamSequence());
-        return jetStream.updateConsumer(stream, new DroppedSubjects(dropped, last).addTo(updated));
+        SubjectFilters dropped = new SubjectFilters(former.outside(remaining));
+        return new DroppedSubjects(dropped, DroppedSubjects.UNKNOWN_SEQUENCE).addTo(updated);
     }
 
     private ConsumerConfiguration merged() {
         ConsumerConfiguration.Builder merged = ConsumerConfiguration.builder(declared);
         if (!SubjectFilters.of(declared).covers(SubjectFilters.of(present))) {
-            merged.filterSubjects(
-                    SubjectFilters.of(present).and(SubjectFilters.of(declared)).asFilters());
+            SubjectFilters kept = SubjectFilters.of(present).without(handedOver);
+            merged.filterSubjects(kept.and(SubjectFilters.of(declared)).asFilters());
         }
         if (losesOrder()) {
             String keys = KEYS.configured(present.getMetadata());
-            merged.maxAckPending(1)
-                    .metadata(
-                            keys == null
-                                    ? declared.getMetadata()
-                                    : ConsumerMetadata.with(declared, KEYS.key(), keys)
-                                            .getMetadata());
+            merged.maxAckPending(1);
+            if (keys != null) {
+                merged.metadata(KEYS.with(declared.getMetadata(), keys));
+            }
         }
         if (losesDeliveries()) {
             merged.maxDeliver(present.getMaxDeliver());
@@ -102,20 +93,13 @@ public final class ConsumerUpdate {
     private ConsumerConfiguration withClaims(ConsumerConfiguration updated) {
         ClaimedSubjects claimed = ClaimedSubjects.in(present);
         SubjectFilters subjects = SubjectFilters.of(updated);
-        if (claimed != null && !overwrites && !subjects.covers(claimed.subjects())) {
-            boolean addsSubjects = !SubjectFilters.of(present).covers(subjects);
-            return new ClaimedSubjects(claimed.subjects().and(subjects), claimed.sequence())
-                    .addTo(addsSubjects ? ClaimedSubjects.markPartlyRestored(updated) : updated);
+        SubjectFilters asked = claimed == null ? SubjectFilters.of(declared) : claimed.subjects();
+        if (claimed != null && !overwrites && !subjects.covers(asked.without(handedOver))) {
+            return new ClaimedSubjects(asked.without(handedOver).and(subjects), claimed.sequence()).addTo(updated);
         }
-        boolean isUpToDate = areSame(subjects, SubjectFilters.of(present))
-                && areSame(subjects, claimed == null ? SubjectFilters.of(declared) : claimed.subjects());
-        return isUpToDate
+        return subjects.isSameAs(SubjectFilters.of(present)) && subjects.isSameAs(asked)
                 ? updated
                 : new ClaimedSubjects(subjects, existing.getDelivered().getStreamSequence()).addTo(updated);
-    }
-
-    private static boolean areSame(SubjectFilters one, SubjectFilters other) {
-        return one.covers(other) && other.covers(one);
     }
 
     private ConsumerConfiguration stillRelaxed(ConsumerConfiguration updated) {

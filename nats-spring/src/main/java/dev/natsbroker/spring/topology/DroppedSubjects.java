@@ -6,7 +6,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subjects that an overwrite has taken from a consumer, as its metadata records them. A server goes on delivering their unacknowledged
+ * The subjects that an overwrite, or another consumer of a work queue, has taken from a consumer, as its metadata records them. A server goes on delivering their unacknowledged
  * messages, and only this record lets a listener skip those.
  *
  * @param sequence the last stream sequence that such a message can have
@@ -26,5 +26,13 @@ public record DroppedSubjects(SubjectFilters subjects, long sequence) {
 
     ConsumerConfiguration addTo(ConsumerConfiguration consumer) {
         return new ClaimedSubjects(subjects, sequence).addTo(consumer, StarterMetadata.DROPPED_SUBJECTS);
+    }
+
+    /** The consumer with the sequence that its record lacks; null if it lacks none. */
+    static @Nullable ConsumerConfiguration endedAt(ConsumerConfiguration consumer, long sequence) {
+        DroppedSubjects dropped = in(consumer);
+        return dropped != null && dropped.sequence == UNKNOWN_SEQUENCE
+                ? new DroppedSubjects(dropped.subjects, sequence).addTo(consumer)
+                : null;
     }
 }

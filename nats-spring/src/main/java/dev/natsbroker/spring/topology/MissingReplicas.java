@@ -1,11 +1,12 @@
 package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.ConfigurationWriter;
 import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.support.StarterMetadata;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.StreamConfiguration;
@@ -79,7 +80,11 @@ final class MissingReplicas {
     /** Returns whether nothing is left to do. */
     private boolean add() {
         try {
-            raise(connection.jetStreamManagement(options));
+            var writer = new ConfigurationWriter(
+                    connection, JetStreamApi.options(options, JetStreamApi.optionsOf(connection)));
+            StreamConfiguration raised =
+                    writer.changeStream(stream, MissingReplicas::raised).getConfiguration();
+            log.info("Stream '{}' has got {} replicas", stream, raised.getReplicas());
             return true;
         } catch (IOException | JetStreamApiException | IllegalStateException e) {
             log.debug("Stream '{}' cannot get its replicas yet", stream, e);
@@ -92,16 +97,11 @@ final class MissingReplicas {
         }
     }
 
-    private void raise(JetStreamManagement jetStream) throws IOException, JetStreamApiException {
-        StreamConfiguration present = jetStream.getStreamInfo(stream).getConfiguration();
-        if (isMarked(present)) {
-            Map<String, String> metadata = DefaultReplicas.metadata(present);
-            metadata.remove(StarterMetadata.MISSING_REPLICAS.key());
-            jetStream.updateStream(StreamConfiguration.builder(present)
-                    .metadata(metadata)
-                    .replicas(ReplicaChoice.REPLICAS)
-                    .build());
-            log.info("Stream '{}' has got {} replicas", stream, ReplicaChoice.REPLICAS);
-        }
+    private static StreamConfiguration raised(StreamInfo info) {
+        StreamConfiguration present = info.getConfiguration();
+        Map<String, String> metadata = DefaultReplicas.metadata(present);
+        metadata.remove(StarterMetadata.MISSING_REPLICAS.key());
+        var raised = StreamConfiguration.builder(present).metadata(metadata).replicas(ReplicaChoice.REPLICAS);
+        return isMarked(present) ? raised.build() : present;
     }
 }

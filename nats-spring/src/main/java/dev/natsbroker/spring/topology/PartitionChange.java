@@ -89,7 +89,9 @@ final class PartitionChange {
     private static StreamConfiguration settingsFrom(StreamInfo parent, StreamConfiguration declared) {
         StreamConfiguration present = parent.getConfiguration();
         StreamConfiguration merged = new StreamUpdate(
-                        parent, StreamProvisioning.updated(DefaultReplicas.resolve(declared, present), present))
+                        parent,
+                        StreamProvisioning.updated(DefaultReplicas.resolve(declared, present), present),
+                        List.of())
                 .merged();
         return StreamConfiguration.builder(merged)
                 .metadata(PartitionConsumers.withoutServerKeys(DefaultReplicas.metadata(merged)))

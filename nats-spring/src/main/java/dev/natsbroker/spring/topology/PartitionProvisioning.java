@@ -41,9 +41,14 @@ public final class PartitionProvisioning {
 
     /** Creates a provisioner that uses the given connection. */
     public PartitionProvisioning(Connection connection, JetStreamOptions options, Provision provision) {
+        this(connection, options, provision, List.of());
+    }
+
+    PartitionProvisioning(
+            Connection connection, JetStreamOptions options, Provision provision, List<String> ofOtherStreams) {
         this.connection = connection;
         this.options = options;
-        this.streams = new StreamProvisioning(connection, options, provision);
+        this.streams = new StreamProvisioning(connection, options, provision, ofOtherStreams);
         this.provision = provision;
     }
 

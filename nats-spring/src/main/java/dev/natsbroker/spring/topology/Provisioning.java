@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.topology;
 
+import dev.natsbroker.spring.client.ConfigurationWriter;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
@@ -90,6 +92,10 @@ public abstract class Provisioning<D, I> {
         return existing;
     }
 
+    protected final ConfigurationWriter writer() {
+        return new ConfigurationWriter(connection, options);
+    }
+
     /** Whether an update may take away what another release needs. */
     protected boolean overwrites() {
         return provision == Provision.OVERWRITE;
@@ -175,12 +181,21 @@ public abstract class Provisioning<D, I> {
             throw new TopologyException(
                     misfit(name, differences) + "; the server refused to update it: " + e.getErrorDescription()
                             + " (err_code " + e.getApiErrorCode() + "); change " + wisher.who
-                            + ", or delete it to have it created again",
+                            + ", or " + remedyFor(e),
                     name,
                     differences,
                     e.getApiErrorCode(),
                     e);
         }
+    }
+
+    private static String remedyFor(JetStreamApiException refusal) {
+        return switch (refusal.getApiErrorCode()) {
+            case ErrorCodes.SUBJECTS_OVERLAP -> "take the subjects from the stream that has them";
+            case ErrorCodes.WORK_QUEUE_OVERLAP ->
+                "delete the other consumer of these subjects; the queue keeps its jobs";
+            default -> "delete it to have it created again";
+        };
     }
 
     private void report(String name, List<Difference> before, List<Difference> after) {

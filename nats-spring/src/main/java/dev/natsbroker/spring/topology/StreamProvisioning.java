@@ -18,8 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +32,19 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
 
     private final Connection connection;
     private final JetStreamOptions options;
+    private final List<String> ofOtherStreams;
 
     /** Creates a provisioner that uses the given connection. */
     public StreamProvisioning(Connection connection, JetStreamOptions options, Provision provision) {
+        this(connection, options, provision, List.of());
+    }
+
+    StreamProvisioning(
+            Connection connection, JetStreamOptions options, Provision provision, List<String> ofOtherStreams) {
         super(connection, options, provision, Wisher.DECLARATION);
         this.connection = connection;
         this.options = options;
+        this.ofOtherStreams = ofOtherStreams;
     }
 
     /** Returns the existing stream with this name; null if it is missing. */
@@ -48,13 +54,13 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
 
     /** Gives a stream the declared metadata that it lacks, and changes nothing else. */
     void restoreMetadata(StreamConfiguration existing, StreamConfiguration declared) {
-        Map<String, String> metadata = new TreeMap<>(Objects.requireNonNullElse(
-                DefaultReplicas.resolve(declared, existing).getMetadata(), Map.of()));
-        metadata.putAll(Objects.requireNonNullElse(existing.getMetadata(), Map.of()));
-        ask(
-                describe(declared),
-                jetStream -> jetStream.updateStream(
-                        StreamConfiguration.builder(existing).metadata(metadata).build()));
+        Function<StreamInfo, StreamConfiguration> restored = now -> {
+            StreamConfiguration present = now.getConfiguration();
+            Map<String, String> metadata = DefaultReplicas.metadata(DefaultReplicas.resolve(declared, present));
+            metadata.putAll(DefaultReplicas.metadata(present));
+            return StreamConfiguration.builder(present).metadata(metadata).build();
+        };
+        ask(describe(declared), jetStream -> writer().changeStream(existing.getName(), restored));
     }
 
     /** The names of the streams, partitioned or not, that have any of these subjects. */
@@ -153,16 +159,20 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
     @Override
     protected StreamInfo update(JetStreamManagement jetStream, StreamConfiguration declared, StreamInfo existing)
             throws IOException, JetStreamApiException {
+        return writer().changeStream(declared.getName(), now -> wanted(declared, now));
+    }
+
+    private StreamConfiguration wanted(StreamConfiguration declared, StreamInfo existing) {
         StreamConfiguration present = existing.getConfiguration();
         if (PartitionProvisioning.isSuperseded(declared, present)) {
-            return existing;
+            return present;
         }
         if (!present.getSubjects().containsAll(declared.getSubjects())) {
             requireNoPartitionedTwin(declared);
         }
         StreamConfiguration exact = updated(DefaultReplicas.resolve(declared, present), present);
-        StreamConfiguration updated = overwrites() ? exact : new StreamUpdate(existing, exact).merged();
-        return DeclaredFields.areEqual(updated, present) ? existing : jetStream.updateStream(updated);
+        StreamConfiguration updated = overwrites() ? exact : new StreamUpdate(existing, exact, ofOtherStreams).merged();
+        return DeclaredFields.areEqual(updated, present) ? present : updated;
     }
 
     static StreamConfiguration updated(StreamConfiguration declared, StreamConfiguration existing) {

@@ -28,9 +28,14 @@ final class StreamUpdate {
     private final StreamConfiguration present;
     private final StreamConfiguration declared;
     private final StreamConfiguration.Builder merged;
+    private final List<String> ofOtherStreams;
 
-    /** @param declared the existing configuration with the declared fields */
-    StreamUpdate(StreamInfo existing, StreamConfiguration declared) {
+    /**
+     * @param declared the existing configuration with the declared fields
+     * @param ofOtherStreams the subjects that the same release declares for them
+     */
+    StreamUpdate(StreamInfo existing, StreamConfiguration declared, List<String> ofOtherStreams) {
+        this.ofOtherStreams = ofOtherStreams;
         this.existing = existing;
         this.present = existing.getConfiguration();
         this.declared = declared;
@@ -38,9 +43,7 @@ final class StreamUpdate {
     }
 
     StreamConfiguration merged() {
-        merged.subjects(new SubjectFilters(present.getSubjects())
-                .and(new SubjectFilters(declared.getSubjects()))
-                .subjects());
+        merged.subjects(united(present.getSubjects(), declared.getSubjects()));
         merged.replicas(Math.max(present.getReplicas(), declared.getReplicas()));
         keepSubjectsOfPartitions();
         keepSources();
@@ -48,6 +51,13 @@ final class StreamUpdate {
         keepTimes();
         keepPolicies();
         return merged.build();
+    }
+
+    /** A server allows no overlap, so a subject goes if it has moved to another stream, or a new wildcard matches a part of it. */
+    private List<String> united(List<String> before, List<String> after) {
+        SubjectFilters kept = new SubjectFilters(before).without(ofOtherStreams);
+        SubjectFilters own = new SubjectFilters(after);
+        return kept.without(own.outside(kept)).and(own).subjects();
     }
 
     /** A partition has the subjects of its stream in its metadata. */
@@ -68,8 +78,8 @@ final class StreamUpdate {
         }
     }
 
-    private static List<String> templatesOf(Partitioning before, Partitioning after) {
-        return SubjectFilters.of(before.filters()).and(SubjectFilters.of(after.filters())).subjects().stream()
+    private List<String> templatesOf(Partitioning before, Partitioning after) {
+        return united(before.filters(), after.filters()).stream()
                 .map(filter -> after.filters().contains(filter)
                         ? templateOf(filter, after)
                         : templateOf(filter, before).replace("{" + before.keyName() + "}", "{" + after.keyName() + "}"))

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.support.SubjectMatcher;
+import dev.natsbroker.spring.support.SubjectOverlap;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,19 +37,25 @@ public record SubjectFilters(List<String> subjects) {
         return other.subjects.stream().allMatch(this::covers);
     }
 
-    /** Whether one of these matches all that {@code subject} matches. Allocates nothing. */
+    /** Whether one of these matches all that {@code subject} matches. */
     public boolean covers(String subject) {
-        for (int i = 0; i < subjects.size(); i++) {
-            if (SubjectMatcher.covers(subjects.get(i), subject)) {
-                return true;
-            }
-        }
-        return false;
+        return subjects.stream().anyMatch(each -> SubjectMatcher.covers(each, subject));
     }
 
     /** Those of these subjects that {@code other} does not cover. */
     public List<String> outside(SubjectFilters other) {
         return subjects.stream().filter(subject -> !other.covers(subject)).toList();
+    }
+
+    /** Those of these subjects that have nothing in common with any of {@code others}. */
+    public SubjectFilters without(List<String> others) {
+        return new SubjectFilters(subjects.stream()
+                .filter(each -> !SubjectOverlap.any(each, others))
+                .toList());
+    }
+
+    public boolean isSameAs(SubjectFilters other) {
+        return covers(other) && other.covers(this);
     }
 
     /** The union, without a subject that another one covers, which a server would refuse. */

@@ -61,6 +61,9 @@ public final class TopologyProvisioner implements SmartLifecycle {
             ErrorCodes.NOT_LEADER,
             ErrorCodes.STREAM_OFFLINE);
 
+    /** An overlap with partitions is found by the starter, and has no code. */
+    private static final Set<Integer> OVERLAPS = Set.of(0, ErrorCodes.SUBJECTS_OVERLAP, ErrorCodes.WORK_QUEUE_OVERLAP);
+
     private final NatsConnectionFactory connectionFactory;
     private final NatsClock clock;
     private final Topology topology;
@@ -264,19 +267,19 @@ public final class TopologyProvisioner implements SmartLifecycle {
             Collection<StreamConfiguration> declaredStreams,
             Collection<ConsumerDeclaration> declaredConsumers) {
         PartitionProvisioning streams = new PartitionProvisioning(connection, options, provision);
-        ConsumerProvisioning<ConsumerDeclaration> consumers =
-                ConsumerProvisioning.ofDeclared(connection, options, provision);
+        var consumers = new ConsumerProvisioning.Declared(connection, options, provision, topology);
         List<NatsException> outages = new ArrayList<>();
         try {
-            for (StreamConfiguration declared : declaredStreams) {
+            inAnyOrder(declaredStreams, declared -> {
+                var stream = new PartitionProvisioning(connection, options, provision, subjectsOfOthers(declared));
                 Partitioning partitioning = Partitioning.declaredBy(declared);
                 if (partitioning == null) {
-                    provisionUndivided(connection, streams, declared);
+                    provisionUndivided(connection, stream, declared);
                 } else {
-                    despiteOutage(outages, () -> provisionPartitions(connection, options, declared, partitioning));
+                    despiteOutage(outages, () -> provisionPartitions(connection, stream, declared, partitioning));
                 }
-            }
-            for (ConsumerDeclaration declared : declaredConsumers) {
+            });
+            inAnyOrder(declaredConsumers, declared -> {
                 List<String> partitions = partitionsOf(connection, streams, declared.stream());
                 if (partitions.isEmpty()) {
                     consumers.provision(declared);
@@ -286,7 +289,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
                             outages,
                             () -> consumers.provision(new ConsumerDeclaration(partition, declared.configuration())));
                 }
-            }
+            });
             if (!outages.isEmpty()) {
                 throw outages.get(0);
             }
@@ -294,6 +297,34 @@ public final class TopologyProvisioner implements SmartLifecycle {
             answerLimit = shorter(answerLimit.multipliedBy(2), LONGEST_ANSWER);
             throw e;
         }
+    }
+
+    /** A subject that moves is refused to its new stream or consumer until the former one has been updated. */
+    private static <T> void inAnyOrder(Collection<T> declarations, Consumer<T> step) {
+        List<T> refused = new ArrayList<>();
+        for (T declared : declarations) {
+            try {
+                step.accept(declared);
+            } catch (TopologyException e) {
+                refused.add(declared);
+                if (!OVERLAPS.contains(e.getErrorCode()) || refused.size() == declarations.size()) {
+                    throw e;
+                }
+            }
+        }
+        if (!refused.isEmpty()) {
+            inAnyOrder(refused, step);
+        }
+    }
+
+    private List<String> subjectsOfOthers(StreamConfiguration own) {
+        return topology.streams().values().stream()
+                .filter(other -> !other.getName().equals(own.getName()))
+                .flatMap(other -> {
+                    Partitioning partitioning = Partitioning.declaredBy(other);
+                    return (partitioning == null ? other.getSubjects() : partitioning.filters()).stream();
+                })
+                .toList();
     }
 
     /** A partition without a leader must not hold up the other declarations. Once one is known, it may also be why a later one is missing. */
@@ -309,10 +340,8 @@ public final class TopologyProvisioner implements SmartLifecycle {
     }
 
     private void provisionPartitions(
-            Connection connection, JetStreamOptions options, StreamConfiguration declared, Partitioning wanted) {
-        StreamInfo first = new PartitionProvisioning(connection, options, provision)
-                .provision(declared, wanted)
-                .get(0);
+            Connection connection, PartitionProvisioning streams, StreamConfiguration declared, Partitioning wanted) {
+        StreamInfo first = streams.provision(declared, wanted).get(0);
         Partitioning partitioning = Objects.requireNonNull(Partitioning.in(first.getConfiguration()));
         routesOf(connection).confirm(partitioning);
         if (!partitioning.mappings().isEmpty()) {

@@ -2,12 +2,13 @@ package dev.natsbroker.spring.topology;
 
 import dev.natsbroker.spring.partition.PartitionState;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.SubjectOverlap;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats the update of a stream that has lost a declared subject. A server applies an update even over one that its sender has not seen. Calls block. */
+/** Repeats the update of a stream that has lost a declared subject. An update without a revision can have undone it. Calls block. */
 record UndoneSubjects(StreamProvisioning streams) {
     /** @param known how the server divides the stream; null if it does not */
     void restore(StreamConfiguration declared, @Nullable Partitioning known) {
@@ -26,9 +27,16 @@ record UndoneSubjects(StreamProvisioning streams) {
         StreamInfo existing = streams.find(String.valueOf(declared.getName()));
         if (existing != null
                 && PartitionState.OPEN.holdsFor(existing)
-                && !subjectsOf(existing.getConfiguration()).covers(subjectsOf(declared))) {
+                && hasLost(existing.getConfiguration(), declared)) {
             streams.provision(declared);
         }
+    }
+
+    /** A wildcard that another release has replaced stays as it is, or the two would take turns. */
+    private static boolean hasLost(StreamConfiguration present, StreamConfiguration declared) {
+        List<String> missing = subjectsOf(declared).outside(subjectsOf(present));
+        List<String> ofOthers = subjectsOf(present).outside(subjectsOf(declared));
+        return !missing.isEmpty() && missing.stream().noneMatch(each -> SubjectOverlap.any(each, ofOthers));
     }
 
     private static SubjectFilters subjectsOf(StreamConfiguration stream) {

@@ -68,16 +68,14 @@ class StarterMetadataTest {
         ClaimedSubjects claimed = new ClaimedSubjects(SUBJECTS, 17);
         DroppedSubjects dropped = new DroppedSubjects(SUBJECTS, DroppedSubjects.UNKNOWN_SEQUENCE);
 
-        ConsumerConfiguration written = ClaimedSubjects.markPartlyRestored(dropped.addTo(claimed.addTo(CONSUMER)));
+        ConsumerConfiguration written = dropped.addTo(claimed.addTo(CONSUMER));
 
         assertThat(written.getMetadata())
                 .containsOnly(
                         entry("spring.subjects", "17 orders.new orders.paid"),
-                        entry("spring.subjects-partly-restored", "true"),
                         entry("spring.dropped_subjects", "999999999999999999 orders.new orders.paid"));
         assertThat(ClaimedSubjects.in(written)).isEqualTo(claimed);
         assertThat(DroppedSubjects.in(written)).isEqualTo(dropped);
-        assertThat(ClaimedSubjects.werePartlyRestored(written)).isTrue();
     }
 
     @Test

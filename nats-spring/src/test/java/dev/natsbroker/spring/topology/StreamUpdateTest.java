@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.partition.Partitioning;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.NUID;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.KeyValueConfiguration;
+import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.Source;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.api.StreamInfo;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -63,7 +67,8 @@ class StreamUpdateTest {
 
         assertThat(provision(Provision.UPDATE, narrow).getDescription()).isEqualTo("narrow");
         provision(Provision.VALIDATE, wide);
-        assertThat(log.lines()).anyMatch(line -> line.contains("max_age is") && line.contains("overwrite"));
+        assertThat(log.lines())
+                .anyMatch(line -> line.contains("max_age is 30d, expected 7d") && line.contains("overwrite"));
 
         provision(Provision.OVERWRITE, narrow);
         provision(Provision.VALIDATE, narrow);
@@ -81,6 +86,80 @@ class StreamUpdateTest {
                 .isEqualTo(-1);
         assertThat(provision(Provision.UPDATE, stream().maxMessages(2).build()).getMaxMsgs())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void shouldReplaceAWildcardThatCannotStayBesideTheNewOne() {
+        provision(Provision.UPDATE, stream().addSubjects(name + ".*.placed").build());
+
+        assertThat(provision(Provision.UPDATE, stream().subjects(name + ".eu.*").build())
+                        .getSubjects())
+                .containsExactly(name + ".a", name + ".eu.*");
+    }
+
+    private static void start(List<StreamConfiguration> streams, ConsumerDeclaration... consumers) {
+        Topology topology = Topology.of(streams, List.of(), List.of(consumers));
+        var provisioner = new TopologyProvisioner(nats.connectionFactory(), topology, Provision.UPDATE, Wait.LIMIT);
+        provisioner.start();
+        provisioner.stop();
+    }
+
+    @Test
+    void shouldMoveASubjectBetweenDeclaredStreamsAndBack() throws Exception {
+        String moving = name + ".moving";
+        for (String owner : List.of(name, name + "2", name)) {
+            var first = stream();
+            var second = stream().name(name + "2").subjects(name + ".b");
+            (owner.equals(name) ? first : second).addSubjects(moving);
+
+            start(List.of(first.build(), second.build()));
+
+            assertThat(nats.client().jetStream().publish(moving, new byte[1]).getStream())
+                    .isEqualTo(owner);
+        }
+        assertThat(nats.client().jetStreamManagement().getMessage(name, 1).getSubject())
+                .isEqualTo(moving);
+    }
+
+    @Test
+    void shouldMoveASubjectOutOfPartitionsWhoseWildcardChanges() throws Exception {
+        String root = "of" + name;
+        var before = new Partitioning(name, 2, "id", List.of(root + ".{id}.*.placed", root + ".{id}.b"));
+        var after = new Partitioning(name, 2, "id", List.of(root + ".{id}.eu.*"));
+        start(List.of(before.declare(stream().build())));
+
+        start(List.of(
+                after.declare(stream().build()),
+                stream().name(name + "2").subjects(root + ".*.b").build()));
+
+        StreamInfo first = nats.client().jetStreamManagement().getStreamInfo(after.streamOf(0));
+        assertThat(Partitioning.in(first.getConfiguration()).filters()).isEqualTo(after.filters());
+        assertThat(nats.client().jetStream().publish(root + ".1.b", new byte[1]).getStream())
+                .isEqualTo(name + "2");
+    }
+
+    @Test
+    void shouldSplitADeclaredConsumerOfAWorkQueue() throws Exception {
+        var queue = List.of(stream().retentionPolicy(RetentionPolicy.WorkQueue).build());
+        start(queue, worker("old", "*.a", "*.b"));
+        nats.client().jetStream().publish(name + ".a", new byte[1]);
+
+        start(queue, worker("new", "*.a"), worker("old", "*.b"));
+
+        assertThat(nats.client()
+                        .jetStreamManagement()
+                        .getConsumerInfo(name, "new")
+                        .getNumPending())
+                .isOne();
+    }
+
+    private ConsumerDeclaration worker(String durable, String... subjects) {
+        return new ConsumerDeclaration(
+                name,
+                ConsumerConfiguration.builder()
+                        .durable(durable)
+                        .filterSubjects(subjects)
+                        .build());
     }
 
     @Test

@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +109,8 @@ final class ConsumerFeed implements Recovery.Target {
         this.connection = shared.connection();
         this.position = parts.positions().apply(consumer.stream());
         this.batches = shared.handlers().batch() != null;
-        this.provisioner = JetStreamConsumption.provisioner(connection, consumer, settings, shared.handlers());
+        this.provisioner = JetStreamConsumption.provisioner(connection, consumer, settings, shared.handlers())
+                .beside(parts.ofOtherListeners());
         this.deadLetters = settings.deadLetterSubject() == null
                 ? null
                 : new DeadLetterSender(
@@ -120,7 +122,8 @@ final class ConsumerFeed implements Recovery.Target {
                 partition == null ? parts.executor() : partition.executor(),
                 connection,
                 this);
-        this.waiting = new WaitingMessages(provisioner, parts.clock());
+        this.waiting = new WaitingMessages(
+                provisioner, parts.clock(), () -> deadLetters != null || serverDeadLetters.wereInForce());
         this.consumerWatch = new ConsumerWatch(
                 provisioner,
                 parts.clock(),
@@ -233,8 +236,8 @@ final class ConsumerFeed implements Recovery.Target {
             settings.batchLimits().check(info);
         }
         consumerWatch.begin(info);
-        waiting.open(info);
         serverDeadLetters.note(info);
+        waiting.open(info);
         shared.handlers().use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
         ackWait = Collections.min(ackWaits(configuration));
@@ -418,19 +421,21 @@ final class ConsumerFeed implements Recovery.Target {
 
     private final class OfOtherReleases implements ConsumerState.OtherReleases {
         @Override
-        public boolean takeUnasked(Delivery delivery) {
-            return waiting.takeIfUnasked(delivery.message());
+        public boolean takeUnasked(ListenerDelivery delivery) {
+            HandlerSelector selector = shared.handlers().selector();
+            Predicate<String> claim = selector == null ? null : selector.choose(delivery);
+            if (!waiting.isUnasked(delivery.message(), claim)) {
+                return false;
+            }
+            waiting.take(delivery.message(), claim, cause -> failures.giveUp(delivery, cause, delivery::nak));
+            return true;
         }
 
         @Override
-        public boolean takeFailed(Delivery delivery) {
+        public void beforeFailure(Delivery delivery) {
             if (failures.isLast(delivery)) {
                 consumerWatch.ask(); // it may have waited, while another instance has lifted the limit
             }
-            HandlerSelector selector = shared.handlers().selector();
-            return selector != null
-                    && selector.hasNoMethodFor(delivery.message())
-                    && waiting.takeIfClaimed(delivery.message());
         }
     }
 

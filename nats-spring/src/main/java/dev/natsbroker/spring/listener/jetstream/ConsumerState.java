@@ -44,13 +44,13 @@ final class ConsumerState {
     private volatile Admission admission = Admission.CLOSED;
     private volatile boolean hasLeftForNextStart;
 
-    /** Takes over the deliveries that are for another release of the application. Its methods return whether it has. */
+    /** Takes over the deliveries that are for another release of the application.  */
     interface OtherReleases {
-        /** If the listener has not asked for the subject. May block. */
-        boolean takeUnasked(Delivery delivery);
+        /** Returns whether it has, because the listener has not asked for the subject, or has no method for it. May block. */
+        boolean takeUnasked(ListenerDelivery delivery);
 
-        /** If the delivery has failed for lack of a method that another release has. May block. */
-        boolean takeFailed(Delivery delivery);
+        /** Called before a failure is handled. May block. */
+        void beforeFailure(Delivery delivery);
     }
 
     /** Determines what happens to an incoming message. */

@@ -151,7 +151,7 @@ final class Failures {
                 log.info("Listener '{}' discards {}: {}", listener, delivery, discard.reason());
                 end(delivery, discard.reason());
             } else {
-                giveUp(delivery, failure);
+                giveUp(delivery, failure, () -> giveUpWithoutDeadLetter(delivery, failure));
             }
         } catch (RuntimeException e) {
             log.warn("Listener '{}' could not settle {}; it is redelivered after its ack wait", listener, delivery, e);
@@ -176,7 +176,8 @@ final class Failures {
         messages.forget(delivery.message());
     }
 
-    private void giveUp(Delivery delivery, Throwable failure) {
+    /** @param otherwise what to do if there is no dead letter subject */
+    void giveUp(Delivery delivery, Throwable failure, Runnable otherwise) {
         DeadLetter letter = DeadLetter.of(delivery.message(), failure);
         try {
             if (isForServer(letter)) {
@@ -189,7 +190,7 @@ final class Failures {
                 countDeadLetter(delivery, failure);
                 end(delivery, "dead letter: " + failure); // by these words the server accepts it in a redrive
             } else {
-                giveUpWithoutDeadLetter(delivery, failure);
+                otherwise.run();
             }
         } catch (NatsException e) {
             keep(delivery, failure, e);

@@ -6,7 +6,9 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.listener.method.UnreadablePayloadException;
+import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.PayloadClasses;
+import dev.natsbroker.spring.support.SubjectMatcher;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
 import dev.natsbroker.spring.support.converter.MediaTypes;
@@ -19,6 +21,10 @@ import io.nats.client.impl.Headers;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
@@ -31,6 +37,11 @@ import org.springframework.util.Assert;
  */
 @API(status = API.Status.INTERNAL)
 public final class HandlerSelector {
+
+    private static final String NO_METHOD = "No method takes the message";
+
+    /** How Jackson, which is optional, reports a subtype that this release lacks, and then the ids that it knows. */
+    private static final Pattern UNKNOWN_TYPE_ID = Pattern.compile("Could not resolve type id '([^']*)'[^:]*(.*)");
 
     private final List<HandlerMethod> methods;
     private final List<ByName> byName;
@@ -136,14 +147,75 @@ public final class HandlerSelector {
         return new ClaimedMethods(claims);
     }
 
-    /** A payload of a class that only another release knows is unreadable. */
-    boolean hasNoMethodFor(Message message) {
+    /**
+     * Chooses the method of a delivery. If there is only the default method, or none, it returns the test for the {@link #claims} of other releases;
+     * otherwise null.
+     */
+    @Nullable
+    Predicate<String> choose(ListenerDelivery delivery) {
         try {
-            select(message);
-            return false;
-        } catch (RuntimeException e) {
-            return e instanceof InvalidMessageException || e instanceof UnreadablePayloadException;
+            delivery.method = select(delivery.message());
+            return delivery.method.isDefault() ? claim -> takes(claim, delivery.message(), null) : null;
+        } catch (InvalidMessageException e) {
+            return claim -> takes(claim, delivery.message(), e);
+        } catch (RuntimeException | Error e) {
+            return null; // the call meets it again, and handles it
         }
+    }
+
+    /** Whether the method of another release would take a message: by its subject, and by its type or class. */
+    private boolean takes(String claim, Message message, @Nullable RuntimeException failure) {
+        if (claim.equals(">")) { // a default method gets nothing unreadable
+            return failure != null && String.valueOf(failure.getMessage()).startsWith(NO_METHOD);
+        }
+        String[] parts = claim.split(" ", 2);
+        try {
+            return SubjectMatcher.covers(parts[0], message.getSubject())
+                    && (parts.length == 1
+                            || hasType(message, parts[1])
+                            || (parts[0].equals(">") && hasClass(message, parts[1], failure)));
+        } catch (RuntimeException unreadable) {
+            return false;
+        }
+    }
+
+    /** A release without types cannot know which header has them. */
+    private boolean hasType(Message message, String type) {
+        Headers headers = readsTypes ? null : message.getHeaders();
+        return (headers != null
+                        && headers.entrySet().stream()
+                                .anyMatch(each -> each.getValue().contains(type)))
+                || type.equals(typeOf(message));
+    }
+
+    private boolean hasClass(Message message, String simpleName, @Nullable RuntimeException failure) {
+        if (endsWith(PayloadClasses.in(message.getHeaders()), MessageKeys.encode(simpleName))) {
+            return true;
+        }
+        Matcher id = UNKNOWN_TYPE_ID.matcher(failure == null ? "" : String.valueOf(failure.getMessage()));
+        if (id.find()) { // if this release's ids are not the names of their classes, an unknown one can be that of any
+            return endsWith(id.group(1), simpleName)
+                    || byClass.stream()
+                            .noneMatch(own -> id.group(2).contains(own.payload().getSimpleName()));
+        }
+        Object payload = payloadOf(message);
+        return payload != null && isOrExtends(payload.getClass(), simpleName);
+    }
+
+    private static boolean endsWith(@Nullable String name, String simpleName) {
+        return name != null && ("." + name.replace('$', '.')).endsWith("." + simpleName);
+    }
+
+    private static boolean isOrExtends(@Nullable Class<?> type, String name) {
+        return type != null
+                && (type.getSimpleName().equals(name)
+                        || isOrExtends(type.getSuperclass(), name)
+                        || Stream.of(type.getInterfaces()).anyMatch(each -> isOrExtends(each, name)));
+    }
+
+    /** The method that was chosen for the delivery, or else as {@link #select(Message)}. */
+    HandlerMethod select(Message message, Ack ack) {
+        return ack instanceof ListenerDelivery delivery && delivery.method != null ? delivery.method : select(message);
     }
 
     /** @throws InvalidMessageException if no method takes the message */
@@ -195,7 +267,7 @@ public final class HandlerSelector {
     private HandlerMethod defaultFor(Message message, @Nullable String type, @Nullable String className) {
         if (defaultMethod == null) {
             throw new InvalidMessageException(
-                    "No method takes the message on '" + message.getSubject() + "'"
+                    NO_METHOD + " on '" + message.getSubject() + "'"
                             + (type == null ? "" : " of type '" + type + "'")
                             + (className == null ? "" : " with a " + className)
                             + "; add one, or one with @JetStreamHandler(isDefault = true)",

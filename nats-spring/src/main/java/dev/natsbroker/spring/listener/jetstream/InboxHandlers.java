@@ -55,7 +55,7 @@ public final class InboxHandlers {
     /** Wraps a method, whose results go to the outbox in the same transaction. */
     public JetStreamMessageHandler wrap(JetStreamMethodHandler method) {
         return (message, ack) -> {
-            JetStreamMethodHandler.Selected selected = method.select(message);
+            JetStreamMethodHandler.Selected selected = method.select(message, ack);
             InboxEntry entry = entryOf(
                     List.of(message),
                     (transaction, value) ->

@@ -80,6 +80,7 @@ final class JetStreamConsumption {
      * @param failedMessages the state of failed messages that await redelivery
      * @param onFailure notified when consuming is not possible, once per reason
      * @param onStreams notified of the streams that the listener's stream turns out to consist of
+     * @param ofOtherListeners the subjects of the application's other consumers of that stream
      */
     record Parts(
             ConsumerSettings consumer,
@@ -93,7 +94,8 @@ final class JetStreamConsumption {
             Function<String, StreamPosition> positions,
             FailedMessages failedMessages,
             Consumer<Throwable> onFailure,
-            Consumer<List<String>> onStreams) {}
+            Consumer<List<String>> onStreams,
+            List<String> ofOtherListeners) {}
 
     static boolean isAcknowledged(ConsumerSettings consumer, ListenerSettings settings) {
         return settings.ackMode() != AckMode.NONE && consumer.mode() != DeliveryMode.ORDERED;

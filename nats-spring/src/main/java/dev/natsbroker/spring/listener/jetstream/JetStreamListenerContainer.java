@@ -18,6 +18,7 @@ import dev.natsbroker.spring.listener.jetstream.lag.LagQueries;
 import dev.natsbroker.spring.listener.jetstream.lag.ListenerLag;
 import dev.natsbroker.spring.listener.jetstream.partition.StreamFinder;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.topology.OtherListeners;
 import io.nats.client.Connection;
 import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     private volatile @Nullable JetStreamConsumption consumption;
     private volatile @Nullable String startFailure;
     private volatile boolean hasRun;
+    private volatile OtherListeners others = OtherListeners.NONE;
 
     /** Creates a container that handles messages one by one. */
     public JetStreamListenerContainer(
@@ -177,25 +179,25 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         lag.follow(consumed);
         if (consumer.mode() != DeliveryMode.ORDERED) {
             for (String stream : consumed) {
-                JetStreamConsumption.provisioner(connection, consumer.on(stream), settings, handlers)
-                        .consumer();
+                provisioner(connection, stream).consumer();
             }
         }
     }
 
     /**
-     * Gives an existing consumer the subjects that the start would add, if there is a connection. Blocks.
+     * Gives an existing consumer the subjects and methods that the start would add, if there is a connection. Blocks.
      *
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
     public void addSubjects() {
         Connection connection = getConnectionFactory().getConnectionIfPresent();
-        if (connection != null && consumer.provision().mayUpdate() && consumer.mode() != DeliveryMode.ORDERED) {
+        boolean mayAdd =
+                consumer.provision().mayUpdate() || (consumer.provision().mayCreate() && handlers.selector() != null);
+        if (connection != null && mayAdd && !others.willConflict() && consumer.mode() != DeliveryMode.ORDERED) {
             var finder = new StreamFinder(connection, consumer.stream(), streams::find, settings.jetStreamOptions());
             for (String stream : finder.existing(JetStreamConsumption.partitionRules(consumer, settings))) {
-                JetStreamConsumption.provisioner(connection, consumer.on(stream), settings, handlers)
-                        .addSubjects();
+                provisioner(connection, stream).addSubjects();
             }
         }
     }
@@ -207,12 +209,28 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
      */
     @API(status = API.Status.INTERNAL)
     public WaitingMessages openWaitingMessages(String stream) {
-        ConsumerProvisioner provisioner = JetStreamConsumption.provisioner(
-                getConnectionFactory().getConnection(), consumer.on(stream), settings, handlers);
+        ConsumerProvisioner provisioner = provisioner(getConnectionFactory().getConnection(), stream);
         WaitingMessages waiting =
-                new WaitingMessages(provisioner, getConnectionFactory().getClock());
+                new WaitingMessages(provisioner, getConnectionFactory().getClock(), () -> false);
         waiting.open(provisioner.consumer());
         return waiting;
+    }
+
+    private ConsumerProvisioner provisioner(Connection connection, String stream) {
+        return JetStreamConsumption.provisioner(connection, consumer.on(stream), settings, handlers)
+                .beside(others.subjectsOfOtherConsumers());
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public void setOtherListeners(OtherListeners others) {
+        this.others = others;
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public boolean isReceiving() {
+        return consumption != null && !isPaused();
     }
 
     /** @hidden */
@@ -274,13 +292,15 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                         this::positionIn,
                         failedMessages,
                         this::publishFailure,
-                        lag::follow),
+                        lag::follow,
+                        others.subjectsOfOtherConsumers()),
                 connection,
                 handlers);
         if (isPaused()) {
             started.pause();
         }
         try {
+            others.check();
             started.start();
             consumption = started;
         } catch (RuntimeException e) {

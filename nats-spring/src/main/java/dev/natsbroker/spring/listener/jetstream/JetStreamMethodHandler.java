@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     /** The results of a collection's first message are numbered from 1000, and so on. So a further subject in a later release changes no id. */
     private static final int NUMBERS_PER_MESSAGE = 1000;
 
-    private final Function<Message, Call> calls;
+    private final BiFunction<Message, Ack, Call> calls;
     private final List<Call> allCalls;
     private final PayloadConverters converters;
     private final ListenerObservation observation;
@@ -75,7 +76,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             ListenerSettings settings,
             ListenerObservation observation) {
         Call call = new Call(method, timeout, patterns, sendTo, settings);
-        this.calls = message -> call;
+        this.calls = (message, ack) -> call;
         this.allCalls = List.of(call);
         this.converters = converters;
         this.observation = observation;
@@ -94,7 +95,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         for (HandlerMethod each : selector.methods()) {
             all.put(each, new Call(each.method(), timeout, each.patterns(patterns), each.sendTo(), settings));
         }
-        this.calls = message -> Objects.requireNonNull(all.get(selector.select(message)));
+        this.calls = (message, ack) -> Objects.requireNonNull(all.get(selector.select(message, ack)));
         this.allCalls = List.copyOf(all.values());
         this.converters = converters;
         this.observation = observation;
@@ -122,7 +123,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
 
     @Override
     public void onMessage(Message message, Ack ack) throws Exception {
-        Call call = calls.apply(message);
+        Call call = calls.apply(message, ack);
         Object value = call.invoke(message, ack, null);
         if (value != null) {
             for (Result result : resultsOf(call, message, value)) {
@@ -140,8 +141,8 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     }
 
     /** The method for one message, with the results of its values. */
-    Selected select(Message message) {
-        return new Selected(calls.apply(message), message);
+    Selected select(Message message, Ack ack) {
+        return new Selected(calls.apply(message, ack), message);
     }
 
     /** A message and its method, for a caller that writes the results itself. */

@@ -19,6 +19,10 @@ final class ListenerDelivery extends Delivery implements Ack {
     /** Null for a message that the application has fetched. */
     private final @Nullable ConsumerState consumer;
 
+    /** The method of a listener class, once it is chosen. Used only by the worker. */
+    @Nullable
+    HandlerMethod method;
+
     ListenerDelivery(
             Message message,
             DeliverySettings settings,

@@ -355,9 +355,8 @@ final class Worker implements Runnable {
             case GIVE_BACK -> giveBack(delivery, String.valueOf(failure));
             case LEAVE_FOR_NEXT_START -> consumer.leaveForNextStart(delivery);
             case HANDLE_FAILURE -> {
-                if (!consumer.otherReleases().takeFailed(delivery)) {
-                    consumer.failures().failed(delivery, Objects.requireNonNull(failure));
-                }
+                consumer.otherReleases().beforeFailure(delivery);
+                consumer.failures().failed(delivery, Objects.requireNonNull(failure));
             }
         }
     }

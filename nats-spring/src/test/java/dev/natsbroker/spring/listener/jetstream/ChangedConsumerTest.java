@@ -12,14 +12,15 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerWatch;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.Connection;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -183,6 +184,67 @@ class ChangedConsumerTest {
         assertThat(handled).containsExactly("b", "a");
     }
 
+    private JetStreamListenerContainer startWithDeadLetters(ConsumerSettings.Builder release) {
+        JetStreamListenerContainer listener = fixture.container(
+                nats.connectionFactory(time),
+                release,
+                fixture.settings().deadLetterSubject(fixture.deadLetters()),
+                (message, ack) -> handled.add(JetStreamFixture.text(message)));
+        listener.start();
+        return listener;
+    }
+
+    private ConsumerSettings.Builder limitedBy(String limit, String... events) {
+        return switch (limit) {
+            case "key" -> release(events).orderByKey(true);
+            case "token" -> release(events).orderByToken(2);
+            default -> release(events).maxAckPending(Integer.parseInt(limit));
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "token", "1", "4"})
+    void shouldMakeDeadLettersOfWhatHoldsUpOthersAfterARollback(String limit) throws Exception {
+        // given
+        fixture.createStream().createDeadLetterStream();
+        listener(limitedBy(limit, "*.a", "*.b")).provision();
+        for (int i = 0; i < 12; i++) {
+            Headers key = new Headers().put("Nats-Msg-Key", "k" + i % 3);
+            fixture.publish("k" + i % 3 + ".b", key, "b");
+            fixture.publish("k" + i % 3 + ".a", key, "a");
+        }
+
+        // when
+        JetStreamListenerContainer old = startWithDeadLetters(limitedBy(limit, "*.a"));
+        passTimeUntil(() -> fixture.deadLetterCount() > 0);
+
+        // then the others do not wait for as long again
+        await().until(() -> handled.size() == 12);
+        assertThat(handled).containsOnly("a");
+        assertThat(old.getProblem()).isNull();
+
+        // and a redrive brings them back
+        old.stop();
+        startWithDeadLetters(limitedBy(limit, "*.a", "*.b"));
+        await().until(() -> handled.size() + fixture.deadLetterCount() == 24);
+        nats.askUntilAnswered("$BROKER.API.REDRIVE.START.D" + fixture.stream().substring(1), "{}");
+        await().until(() -> handled.size() == 24);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "100"})
+    void shouldLetAMessageWaitThatHoldsUpNothing(String limit) throws Exception {
+        fixture.createStream().createDeadLetterStream();
+        listener(limitedBy(limit, "a", "b")).provision();
+        publish("a", "b");
+
+        startWithDeadLetters(limitedBy(limit, "a"));
+        passTimeUntil(() -> fixture.consumerInfo().getDelivered().getConsumerSequence() > 13);
+
+        assertThat(fixture.deadLetterCount()).isZero();
+        assertThat(fixture.consumerInfo().getNumAckPending()).isOne();
+    }
+
     @Test
     void shouldNotUseUpTheDeliveriesOfAWaitingMessage() throws Exception {
         fixture.createStream();
@@ -312,7 +374,8 @@ class ChangedConsumerTest {
         // given
         fixture.createStream();
         ConsumerProvisioner ofA = provisioner(fixture.connection(), "a", "c");
-        ConsumerProvisioner ofB = provisioner(afterFirstReset(ofA::consumer), "b", "c");
+        ConsumerProvisioner ofB = provisioner(
+                afterFirstReset(areLostTogether ? withoutExtensions() : fixture.connection(), ofA::consumer), "b", "c");
         ofA.consumer();
         var reader = nats.client()
                 .getConsumerContext(fixture.stream(), ofB.consumer().getName());
@@ -339,9 +402,11 @@ class ChangedConsumerTest {
         fixture.createStream();
         CompletableFuture<Boolean> olderWaits = new CompletableFuture<>();
         CompletableFuture<Boolean> newerWaits = new CompletableFuture<>();
-        ConsumerProvisioner older = provisioner(afterFirstReset(() -> handOver(olderWaits, newerWaits)), "a", "c");
+        ConsumerProvisioner older =
+                provisioner(afterFirstReset(withoutExtensions(), () -> handOver(olderWaits, newerWaits)), "a", "c");
         CompletableFuture<ConsumerInfo> olderDone = new CompletableFuture<>();
-        ConsumerProvisioner newer = provisioner(afterFirstReset(() -> handOver(newerWaits, olderDone)), "a", "b", "c");
+        ConsumerProvisioner newer =
+                provisioner(afterFirstReset(withoutExtensions(), () -> handOver(newerWaits, olderDone)), "a", "b", "c");
         older.consumer();
         var reader = nats.client()
                 .getConsumerContext(fixture.stream(), newer.consumer().getName());
@@ -391,18 +456,26 @@ class ChangedConsumerTest {
     }
 
     /** A connection on which the response to the first reset of a consumer arrives only after an action. */
-    private Connection afterFirstReset(Runnable action) {
+    private Connection afterFirstReset(Connection connection, Runnable action) {
         Runnable once = new FutureTask<>(action, true);
-        MethodInterceptor resets = call -> {
+        return (Connection) intercept(connection, call -> {
             Object response = call.proceed();
-            if (call.getMethod().getName().equals("resetConsumer")) {
+            if (call.getMethod().getName().equals("request")
+                    && response instanceof Message answer
+                    && JetStreamFixture.text(answer).matches(".*\"(reset_seq|rewound)\".*")) {
                 once.run();
             }
             return response;
-        };
+        });
+    }
+
+    /** As to a server that ignores the headers of requests. */
+    private Connection withoutExtensions() {
         return (Connection) intercept(fixture.connection(), call -> {
-            Object result = call.proceed();
-            return result instanceof JetStreamManagement ? intercept(result, resets) : result;
+            if (call.getMethod().getName().equals("request") && call.getArguments()[1] instanceof Headers headers) {
+                headers.clear();
+            }
+            return call.proceed();
         });
     }
 

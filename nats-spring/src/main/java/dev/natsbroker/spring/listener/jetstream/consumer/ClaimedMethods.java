@@ -1,18 +1,12 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.support.StarterMetadata;
-import dev.natsbroker.spring.support.SubjectMatcher;
 import dev.natsbroker.spring.topology.ConsumerMetadata;
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerConfiguration;
-import io.nats.client.api.ConsumerInfo;
-import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The methods of a listener class, which it records in its consumer's metadata. So an instance that has no method for a message can tell whether
@@ -23,12 +17,9 @@ import org.slf4j.LoggerFactory;
 public record ClaimedMethods(Set<String> own) {
     public static final ClaimedMethods NONE = new ClaimedMethods(Set.of());
 
-    private static final Logger log = LoggerFactory.getLogger(ClaimedMethods.class);
-
-    /** Whether another release has a method for this subject that this one lacks. */
-    boolean hasOtherFor(String subject, ConsumerConfiguration consumer) {
-        return in(consumer).stream()
-                .anyMatch(method -> !own.contains(method) && SubjectMatcher.covers(method.split(" ", 2)[0], subject));
+    /** The methods that only other releases have. */
+    List<String> ofOthers(ConsumerConfiguration consumer) {
+        return in(consumer).stream().filter(method -> !own.contains(method)).toList();
     }
 
     boolean areIn(ConsumerConfiguration consumer) {
@@ -42,21 +33,6 @@ public record ClaimedMethods(Set<String> own) {
         }
         return ConsumerMetadata.with(
                 consumer, StarterMetadata.METHODS.key(), all.isEmpty() ? null : String.join("\n", all));
-    }
-
-    /** Adds them to an existing consumer. A refusal is no failure, because the listener's user has never needed to update it. */
-    ConsumerInfo align(JetStreamManagement jetStream, ConsumerInfo info) {
-        ConsumerConfiguration consumer = info.getConsumerConfiguration();
-        try {
-            return areIn(consumer) ? info : jetStream.updateConsumer(info.getStreamName(), addTo(consumer, false));
-        } catch (IOException | JetStreamApiException e) {
-            log.warn(
-                    "Consumer '{}' of stream '{}' cannot record the methods of its listener, so a release that lacks one dead-letters its messages: {}",
-                    info.getName(),
-                    info.getStreamName(),
-                    e.getMessage());
-            return info;
-        }
     }
 
     private static Set<String> in(ConsumerConfiguration consumer) {

@@ -1,14 +1,19 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.ConfigurationWriter;
+import dev.natsbroker.spring.client.ConfigurationWriter.Step;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.StreamLookup;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
-import dev.natsbroker.spring.topology.ClaimedSubjects;
+import dev.natsbroker.spring.support.SubjectOverlap;
+import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.ConsumerProvisioning;
-import dev.natsbroker.spring.topology.ConsumerUpdate;
 import dev.natsbroker.spring.topology.Difference;
+import dev.natsbroker.spring.topology.DroppedSubjects;
 import dev.natsbroker.spring.topology.RelaxedLimit;
+import dev.natsbroker.spring.topology.SkippedMessages;
 import dev.natsbroker.spring.topology.SubjectFilters;
 import dev.natsbroker.spring.topology.TopologyException;
 import io.nats.client.Connection;
@@ -18,32 +23,30 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Ensures that a listener's consumer exists and matches its settings. Thread-safe; calls block. */
 public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerConsumer> {
     public static final Duration PUSH_HEARTBEAT = Duration.ofSeconds(5);
 
+    private static final Logger log = LoggerFactory.getLogger(ConsumerProvisioner.class);
     private static final Duration OPTIONAL_REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     private final Connection connection;
-
-    /** For a request that the start can do without: one that the user may not send ends only with its timeout. */
-    private final JetStreamOptions impatient;
-
+    private final JetStreamOptions options;
     private final ListenerConsumer settings;
-    private final @Nullable DeadLetterProvisioner deadLetters;
-    private final @Nullable MessageKeyOrder byKey;
-
-    /** For a new consumer whose settings have none; null for the default of the server. */
-    private final @Nullable Long maxAckPending;
-
-    private final ClaimedMethods methods;
+    private final WantedConsumer wanted;
     private final FilterHistory filters;
+    private volatile List<String> ofOtherListeners = List.of();
 
     /** The consumer as it was last set up; null before the first time. */
     private volatile @Nullable ConsumerConfiguration accepted;
@@ -57,17 +60,23 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             ClaimedMethods methods) {
         super(connection, options, settings.provision(), Wisher.LISTENER);
         this.connection = connection;
-        this.impatient = JetStreamOptions.builder(options)
-                .requestTimeout(OPTIONAL_REQUEST_TIMEOUT)
-                .build();
+        this.options = options;
         this.settings = settings;
-        this.methods = methods;
         this.filters = new FilterHistory(settings);
-        this.maxAckPending = settings.ackPolicy() == AckPolicy.None ? null : maxAckPending;
-        this.byKey = settings.orderByKey() ? new MessageKeyOrder(settings, maxAckPending) : null;
-        this.deadLetters = deadLetterSubject == null || settings.ackPolicy() == AckPolicy.None
+        String deadLetters = deadLetterSubject == null
                 ? null
-                : new DeadLetterProvisioner(settings, deadLetterSubject, new StreamLookup(connection, options));
+                : deadLetterSubject
+                        .replace("{stream}", settings.stream())
+                        .replace("{consumer}", String.valueOf(settings.consumer()));
+        this.wanted = settings.ackPolicy() == AckPolicy.None
+                ? new WantedConsumer(settings, methods, null, null)
+                : new WantedConsumer(settings, methods, deadLetters, maxAckPending);
+    }
+
+    /** Sets the subjects that the application's listeners have on other consumers of the stream. */
+    public ConsumerProvisioner beside(List<String> subjects) {
+        ofOtherListeners = subjects;
+        return this;
     }
 
     /**
@@ -77,21 +86,31 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
      */
     public ConsumerInfo consumer() {
         ConsumerInfo found = provision(settings);
-        ConsumerInfo info = ask(describe(settings), jetStream -> align(jetStream, found));
+        requireFit(found);
+        ConsumerInfo info = settings.provision().mayCreate() ? request(jetStream -> complete(found)) : found;
+        warnOfWhatIsLacking(info.getConsumerConfiguration());
+        if (!goesOnWithoutSubjects(info)) {
+            filters.catchUp(info, skipped -> deliver(skipped, info));
+        }
         accepted = info.getConsumerConfiguration();
         return info;
     }
 
-    /** Provisions the consumer only if it exists, and lacks a subject of the listener. */
+    /** Provisions the consumer only if it exists, and lacks a subject or a method of the listener, or has the subject of another. */
     public void addSubjects() {
         ConsumerInfo info = find();
-        if (info != null && !SubjectFilters.of(info.getConsumerConfiguration()).covers(settings.subjects())) {
+        if (info != null
+                && !(filters.missingIn(info).isEmpty()
+                        && methods().areIn(info.getConsumerConfiguration())
+                        && toHandOver(info).isEmpty())) {
             consumer();
         }
     }
 
-    private ConsumerInfo align(JetStreamManagement jetStream, ConsumerInfo found) throws IOException {
-        ConsumerInfo info = byKey == null ? found : byKey.align(jetStream, found);
+    private void requireFit(ConsumerInfo info) {
+        if (settings.orderByKey()) {
+            MessageKeyOrder.requireOrder(settings, info.getConsumerConfiguration());
+        }
         KeyOrder order = KeyOrder.of(settings);
         if (order != null) {
             order.requireInForce(info);
@@ -103,14 +122,141 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
                     0,
                     null);
         }
-        if (deadLetters != null) {
-            info = deadLetters.align(jetStream, info);
+    }
+
+    /** Adds what a consumer lacks although it matches the settings. The listener's user has never needed the permission for that. */
+    private ConsumerInfo complete(ConsumerInfo found) throws IOException {
+        ConsumerConfiguration present = found.getConsumerConfiguration();
+        boolean lacksExtension =
+                wanted.choices(present, present, this::isSuitable).size() > 1;
+        if (!lacksExtension && methods().areIn(present)) {
+            return found;
         }
-        if (settings.provision().mayCreate()) {
-            info = methods.align(connection.jetStreamManagement(impatient), info);
+        // A request that the user may not send ends only with its timeout.
+        var impatient = JetStreamOptions.builder(options).requestTimeout(OPTIONAL_REQUEST_TIMEOUT);
+        var writer = lacksExtension ? writer() : new ConfigurationWriter(connection, impatient.build());
+        try {
+            return change(now -> sendBest(
+                    now, methods().addTo(now.getConsumerConfiguration(), false), each -> write(writer, now, each, 0)));
+        } catch (IOException | JetStreamApiException e) {
+            if (e instanceof IOException unanswered && settings.provision().mayUpdate() && wanted.lacksKeys(present)) {
+                throw unanswered;
+            }
+            log.info("The {} could not be updated: {}", settings.describe(), e.getMessage());
+            return found;
         }
-        filters.catchUp(jetStream, info);
-        return info;
+    }
+
+    private ConsumerInfo change(Step<ConsumerInfo, ConsumerInfo> step) throws IOException, JetStreamApiException {
+        return writer().changeConsumer(settings.stream(), settings.name(), step);
+    }
+
+    /** Changes the consumer as it is now. */
+    ConsumerConfiguration edit(Function<ConsumerInfo, ConsumerConfiguration> edit) {
+        return request(jetStream -> change(now -> write(writer(), now, edit.apply(now), 0)))
+                .getConsumerConfiguration();
+    }
+
+    private ConsumerInfo sendBest(
+            @Nullable ConsumerInfo existing,
+            ConsumerConfiguration needed,
+            Step<ConsumerConfiguration, ConsumerInfo> send)
+            throws IOException, JetStreamApiException {
+        ConsumerConfiguration present = existing == null ? null : existing.getConsumerConfiguration();
+        var choices = wanted.choices(present, needed, this::isSuitable).iterator();
+        while (true) {
+            try {
+                return send.apply(choices.next());
+            } catch (JetStreamApiException e) {
+                if (!choices.hasNext() || e.getApiErrorCode() == ErrorCodes.OUTDATED_REVISION) {
+                    throw e;
+                }
+                log.info("The server did not accept {} with its extensions: {}", settings.describe(), e.getMessage());
+            }
+        }
+    }
+
+    /** The server would hold dead letters that only core subscribers want, or that must be split for their stream. */
+    private boolean isSuitable(String subject) {
+        if (subject.contains("{subject}") || subject.equals("none")) { // the server cannot express these
+            return false;
+        }
+        // A denied request would hold up the start for its whole timeout.
+        var lookup = new StreamLookup(connection, options).streamOf(subject);
+        if (lookup.join().knowledge() == StreamLookup.Knowledge.UNDISCLOSED) {
+            log.info("The server does not tell the stream for the dead letters of {}", settings.describe());
+            return false;
+        }
+        try {
+            List<String> streams = request(jetStream -> jetStream.getStreamNames(subject));
+            return streams.size() == 1 && configurationOf(streams.get(0)).getMaximumMessageSize() <= 0;
+        } catch (NatsException e) {
+            log.info("The stream for the dead letters of {} is not known: {}", settings.describe(), e.getMessage());
+            return false;
+        }
+    }
+
+    private StreamConfiguration configurationOf(String stream) {
+        return request(jetStream -> jetStream.getStreamInfo(stream)).getConfiguration();
+    }
+
+    boolean isWorkQueue() {
+        return configurationOf(settings.stream()).getRetentionPolicy() == RetentionPolicy.WorkQueue;
+    }
+
+    private void warnOfWhatIsLacking(ConsumerConfiguration consumer) {
+        if (settings.orderByKey() && BrokerMetadata.PARALLEL_KEYS.inForce(consumer.getMetadata()) == null) {
+            log.warn(
+                    "The {} keeps the order of each key by delivering one message at a time. Keys are delivered in parallel only by a"
+                            + " server that applies the metadata {}, which provision UPDATE sets, or OVERWRITE after maxAckPending = 1",
+                    settings.describe(),
+                    BrokerMetadata.PARALLEL_KEYS.key());
+        }
+        if (wanted.hasOtherDeadLetters(consumer)) {
+            log.warn(
+                    "The server stores the dead letters of {} on '{}', not on the listener's '{}'; change {} or the listener",
+                    settings.describe(),
+                    BrokerMetadata.DEAD_LETTER.inForce(consumer.getMetadata()),
+                    wanted.deadLetters(),
+                    BrokerMetadata.DEAD_LETTER.key());
+        }
+        if (settings.provision().mayCreate() && !methods().areIn(consumer)) {
+            log.warn(
+                    "The {} cannot record the methods of its listener, so a release that lacks one does not leave it their messages",
+                    settings.describe());
+        }
+    }
+
+    private void deliver(SkippedMessages skipped, ConsumerInfo info) {
+        try {
+            skipped.deliver(writer(), info);
+        } catch (TopologyException e) {
+            if (accepted != null) {
+                throw e;
+            }
+            log.warn("{}", e.getMessage()); // they are older than the listener's subjects, and stay in their stream
+        }
+    }
+
+    private List<String> toHandOver(ConsumerInfo info) {
+        List<String> undeclared =
+                SubjectFilters.of(info.getConsumerConfiguration()).outside(settings.subjects());
+        boolean areWanted = undeclared.stream().anyMatch(each -> SubjectOverlap.any(each, ofOtherListeners));
+        return areWanted && isWorkQueue() ? ofOtherListeners : List.of();
+    }
+
+    /** Whether the subjects that it lacks were left to another consumer of a work queue, which keeps their jobs. */
+    private boolean hasHandedOver(ConsumerInfo info) {
+        DroppedSubjects dropped = DroppedSubjects.in(info.getConsumerConfiguration());
+        List<String> missing = filters.missingIn(info);
+        return dropped != null
+                && !missing.isEmpty()
+                && dropped.subjects().covers(new SubjectFilters(missing))
+                && isWorkQueue();
+    }
+
+    private boolean goesOnWithoutSubjects(ConsumerInfo info) {
+        return accepted != null && hasHandedOver(info);
     }
 
     /** Only at the start, or two releases that both overwrite would take turns for ever. */
@@ -122,10 +268,9 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     /** Whether the listener can go on with the consumer as it is now, without skipping, misreading or reordering messages. */
     public boolean isUsable(ConsumerInfo info) {
         ConsumerConfiguration now = info.getConsumerConfiguration();
-        return !filters.hasLoss(info)
-                && keepsOrder(info)
-                && !hasLostPayloads(now)
-                && !hasLost(now, methods::areIn)
+        return (goesOnWithoutSubjects(info) || filters.lossIn(info) == null)
+                && fits(info)
+                && !hasLost(now, methods()::areIn)
                 && !(settings.isOneAtATime() && hasLost(now, each -> MessageKeyOrder.maxAckPendingOf(each) == 1))
                 && !hasLost(now, each -> each.getAckPolicy() == settings.ackPolicy());
     }
@@ -144,7 +289,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     }
 
     ClaimedMethods methods() {
-        return methods;
+        return wanted.methods();
     }
 
     /** Sends requests about the consumer. */
@@ -152,15 +297,9 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         return ask(describe(settings), question);
     }
 
-    private boolean keepsOrder(ConsumerInfo info) {
-        KeyOrder order = KeyOrder.of(settings);
+    private boolean fits(ConsumerInfo info) {
         try {
-            if (order != null) {
-                order.requireInForce(info);
-            }
-            if (byKey != null) {
-                byKey.requireOrder(info.getConsumerConfiguration());
-            }
+            requireFit(info);
             return true;
         } catch (NatsException e) {
             return false;
@@ -180,64 +319,58 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     }
 
     @Override
-    protected String stream(ListenerConsumer wanted) {
-        return wanted.stream();
+    protected String stream(ListenerConsumer listener) {
+        return listener.stream();
     }
 
     @Override
-    protected String name(ListenerConsumer wanted) {
-        return wanted.name();
+    protected String name(ListenerConsumer listener) {
+        return listener.name();
     }
 
     @Override
-    protected List<Difference> differences(ListenerConsumer wanted, ConsumerInfo existing) {
-        return ConsumerFields.differences(wanted, RelaxedLimit.restoreAll(existing.getConsumerConfiguration()));
+    protected List<Difference> differences(ListenerConsumer listener, ConsumerInfo existing) {
+        return ConsumerFields.differences(listener, RelaxedLimit.restoreAll(existing.getConsumerConfiguration()));
     }
 
     @Override
-    protected ConsumerInfo create(JetStreamManagement jetStream, ListenerConsumer wanted)
+    protected ConsumerInfo create(JetStreamManagement jetStream, ListenerConsumer listener)
             throws IOException, JetStreamApiException {
-        ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder().maxAckPending(maxAckPending);
-        ConsumerFields.apply(wanted, builder);
-        ResultIdScheme.markByPosition(builder);
-        if (wanted.isPush()) {
-            builder.deliverSubject(connection.createInbox()).flowControl(PUSH_HEARTBEAT);
-        }
-        MessageKeyOrder.Creation creation = configuration -> deadLetters == null
-                ? jetStream.createConsumer(wanted.stream(), configuration)
-                : deadLetters.create(jetStream, configuration);
-        ConsumerConfiguration created = methods.addTo(builder.build(), true);
-        if (wanted.provision().mayUpdate()) {
-            created = new ClaimedSubjects(wanted.subjects(), 0).addTo(created);
-        }
         filters.forget();
-        return byKey == null ? creation.create(created) : byKey.create(created, creation);
+        ConsumerConfiguration needed = wanted.created(connection.createInbox());
+        return sendBest(null, needed, each -> jetStream.createConsumer(listener.stream(), each));
     }
 
     @Override
-    protected ConsumerInfo update(JetStreamManagement jetStream, ListenerConsumer wanted, ConsumerInfo existing)
+    protected ConsumerInfo update(JetStreamManagement jetStream, ListenerConsumer listener, ConsumerInfo existing)
             throws IOException, JetStreamApiException {
-        String conflict = conflictWith(existing);
-        if (conflict != null) {
-            throw new TopologyException(
-                    "The " + settings.describe() + " cannot be updated: " + conflict,
-                    settings.describe(),
-                    differences(wanted, existing),
-                    0,
-                    null);
-        }
-        filters.beforeUpdate(jetStream, existing, overwrites());
-        return new ConsumerUpdate(existing, this::declaredOver, overwrites()).send(jetStream);
+        return change(now -> goesOnWithoutSubjects(now) ? now : update(jetStream, now));
     }
 
-    private ConsumerConfiguration declaredOver(ConsumerConfiguration present) {
-        ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder(
-                overwrites() ? ConsumerFields.withoutOtherOrder(settings, present) : present);
-        ConsumerFields.apply(settings, builder);
-        if (!settings.isPush()) {
-            builder.deliverSubject(null).deliverGroup(null);
+    private ConsumerInfo update(JetStreamManagement jetStream, ConsumerInfo now)
+            throws IOException, JetStreamApiException {
+        String conflict = conflictWith(now);
+        if (conflict != null) {
+            String message = "The " + settings.describe() + " cannot be updated: " + conflict;
+            throw new TopologyException(message, settings.describe(), differences(settings, now), 0, null);
         }
-        return methods.addTo(builder.build(), overwrites());
+        ConsumerConfiguration needed = wanted.updated(now, overwrites(), toHandOver(now));
+        Step<Long, ConsumerInfo> update = backTo -> sendBest(now, needed, each -> write(writer(), now, each, backTo));
+        return filters.missingIn(now).isEmpty()
+                ? update.apply(0L)
+                : filters.addSubjects(now, startOfAddedSubjects(jetStream, now), update);
+    }
+
+    /** The sequence from which the consumer is to deliver them; 0 for its position. */
+    private long startOfAddedSubjects(JetStreamManagement jetStream, ConsumerInfo now) throws JetStreamApiException {
+        SkippedMessages loss = filters.lossIn(now);
+        if (loss != null) {
+            return loss.after() + 1;
+        }
+        if (isWorkQueue()) {
+            return 1; // it has no handled messages that could be repeated
+        }
+        return overwrites() ? 0 : SkippedMessages.requireNone(jetStream, now, settings.subjects());
     }
 
     /** Why no configuration serves both this listener and those that use the consumer; null if one does. */
@@ -245,6 +378,16 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         ConsumerConfiguration present = existing.getConsumerConfiguration();
         if (settings.isPush() && present.getDeliverSubject() == null) {
             return "mode is pull, expected push; give the listener another consumer";
+        }
+        // A server does not notice the overlap if an update removes the filter.
+        if (settings.filterSubjects().isEmpty()
+                && hasHandedOver(existing)
+                && request(jetStream -> jetStream
+                                .getStreamInfo(settings.stream())
+                                .getStreamState()
+                                .getConsumerCount())
+                        > 1) {
+            return "other consumers of the work queue have some of its subjects; delete those, which keeps their jobs";
         }
         boolean isInUse = existing.getNumWaiting() > 0 || existing.getNumAckPending() > 0 || existing.isPushBound();
         if (overwrites() || !isInUse) {
@@ -256,9 +399,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             return "it is in use with another order" + remedy;
         }
         SubjectFilters subjects = SubjectFilters.of(present);
-        boolean hasOtherSubjects =
-                !subjects.covers(settings.subjects()) || !settings.subjects().covers(subjects);
-        return hasOtherSubjects && present.getAckPolicy() == AckPolicy.None
+        return !subjects.isSameAs(settings.subjects()) && present.getAckPolicy() == AckPolicy.None
                 ? "it is in use with the subjects " + subjects
                         + ", and without acknowledgements no instance can return a message that is for another" + remedy
                 : null;

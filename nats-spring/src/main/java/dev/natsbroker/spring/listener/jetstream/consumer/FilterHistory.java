@@ -1,18 +1,20 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.client.ConfigurationWriter;
+import dev.natsbroker.spring.client.ConfigurationWriter.Step;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.SkippedMessages;
 import dev.natsbroker.spring.topology.SubjectFilters;
-import dev.natsbroker.spring.topology.TopologyException;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerInfo;
-import io.nats.client.api.RetentionPolicy;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,105 +24,74 @@ final class FilterHistory {
     private static final Logger log = LoggerFactory.getLogger(FilterHistory.class);
 
     private final ListenerConsumer listener;
-    private final ReentrantLock lock = new ReentrantLock();
 
-    /** The stream sequence up to which the consumer has skipped nothing; null if it was never seen with all subjects of the listener. */
-    private volatile @Nullable Long intact;
-
-    private volatile @Nullable SkippedMessages skipped;
-
-    /** What the consumer skips if the first update fails, while the application runs and may publish its new subjects. */
-    private volatile @Nullable SkippedMessages sinceFirstUpdate;
-
-    /** The filter at the last look. Guarded by the lock. */
-    private @Nullable SubjectFilters seen;
+    /** Up to which sequence it has skipped nothing, and what it has lacked since; null if it was never seen with all subjects of the listener. */
+    private final AtomicReference<@Nullable SkippedMessages> seen = new AtomicReference<>();
 
     FilterHistory(ListenerConsumer listener) {
         this.listener = listener;
     }
 
-    /** Notes the state of the consumer, and returns whether it has lost a subject whose messages it has yet to deliver. */
-    boolean hasLoss(ConsumerInfo info) {
-        lock.lock();
-        try {
-            List<String> missing = missingIn(info);
-            Long last = intact;
-            boolean hasNarrowed = noteFilter(info);
-            if (skipped == null && missing.isEmpty()) {
-                // Another listener may be about to go back, and a reset of this one must not pass that position.
-                intact =
-                        last != null && hasNarrowed ? last : info.getDelivered().getStreamSequence();
-            } else if (last != null && !missing.isEmpty()) {
-                skipped = new SkippedMessages(withThoseOwed(missing), last);
-            }
-            return skipped != null;
-        } finally {
-            lock.unlock();
+    /** Notes the state of the consumer, and returns what it has yet to deliver of lost subjects; null if nothing. */
+    @Nullable
+    SkippedMessages lossIn(ConsumerInfo info) {
+        SkippedMessages now = seen.updateAndGet(last -> next(last, info));
+        return now == null || now.subjects().isEmpty() ? null : now;
+    }
+
+    private @Nullable SkippedMessages next(@Nullable SkippedMessages last, ConsumerInfo info) {
+        Set<String> lost = new TreeSet<>(missingIn(info));
+        lost.addAll(last == null ? List.of() : last.subjects()); // they may be given back one by one
+        if (!lost.isEmpty()) {
+            return last == null ? null : new SkippedMessages(List.copyOf(lost), last.after());
         }
-    }
-
-    /** Lost subjects may be given back one by one. */
-    private List<String> withThoseOwed(List<String> missing) {
-        SkippedMessages owed = skipped;
-        return owed == null
-                ? missing
-                : Stream.concat(owed.subjects().stream(), missing.stream())
-                        .distinct()
-                        .toList();
-    }
-
-    /** Returns whether the consumer has lost a subject since the last look, whoever needs it. */
-    private boolean noteFilter(ConsumerInfo info) {
-        SubjectFilters before = seen;
-        SubjectFilters now = SubjectFilters.of(info.getConsumerConfiguration());
-        seen = now;
-        return before != null && !now.covers(before);
+        // Another listener's reset discards what is unacknowledged. The floor is reported as 0 before the first ack.
+        long settled = (info.getNumAckPending() == 0 ? info.getDelivered() : info.getAckFloor()).getStreamSequence();
+        boolean isUnknown = settled == 0
+                && last != null
+                && last.after() <= info.getDelivered().getStreamSequence();
+        return isUnknown ? last : new SkippedMessages(List.of(), settled);
     }
 
     /** Called when the consumer was created again. */
     void forget() {
-        lock.lock();
-        try {
-            intact = null;
-            sinceFirstUpdate = null;
-            skipped = null;
-        } finally {
-            lock.unlock();
-        }
+        seen.set(null);
     }
 
-    /** Called before an update gives the consumer the listener's subjects. */
-    void beforeUpdate(JetStreamManagement jetStream, ConsumerInfo info, boolean overwrites)
+    /**
+     * Sends an update that gives the consumer the listener's subjects, and remembers the messages that it has not gone back for.
+     *
+     * @param from the sequence from which it is to deliver them, which {@code update} is given; 0 for its position
+     */
+    ConsumerInfo addSubjects(ConsumerInfo present, long from, Step<Long, ConsumerInfo> update)
             throws IOException, JetStreamApiException {
-        List<String> missing = missingIn(info);
-        if (missing.isEmpty() || hasLoss(info)) {
-            return;
+        SkippedMessages loss = lossIn(present);
+        List<String> missing = missingIn(present);
+        long after = from > 0 ? from - 1 : present.getDelivered().getStreamSequence();
+        // If it fails, the application runs and may publish the new subjects.
+        SkippedMessages owed = loss == null ? new SkippedMessages(missing, after) : loss;
+        seen.set(owed);
+        try {
+            ConsumerInfo updated = update.apply(from);
+            if (from == 0 || (ConfigurationWriter.isRewound(updated) && missing.containsAll(owed.subjects()))) {
+                seen.set(new SkippedMessages(List.of(), after));
+            }
+            String start = from > 0
+                    ? "sequence " + from + " on, which can repeat other messages"
+                    : "its present position on; to handle their earlier messages, replay the listener";
+            log.warn("The {} gets the subjects {} from {}", listener.describe(), missing, start);
+            return updated;
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() == ErrorCodes.OUTDATED_REVISION) {
+                seen.set(loss);
+            }
+            throw e;
         }
-        if (isWorkQueue(jetStream, listener.stream())) {
-            skipped = new SkippedMessages(missing, 0); // it has no handled messages that could be repeated
-            return;
-        }
-        if (!overwrites) {
-            SkippedMessages.requireNone(jetStream, info, listener.subjects());
-        }
-        if (sinceFirstUpdate != null) {
-            skipped = sinceFirstUpdate;
-            return;
-        }
-        sinceFirstUpdate = new SkippedMessages(missing, info.getDelivered().getStreamSequence());
-        log.warn(
-                "The {} gets the subjects {} from its present position on; to handle their earlier messages, replay the listener",
-                listener.describe(),
-                missing);
-    }
-
-    static boolean isWorkQueue(JetStreamManagement jetStream, String stream) throws IOException, JetStreamApiException {
-        return jetStream.getStreamInfo(stream).getConfiguration().getRetentionPolicy() == RetentionPolicy.WorkQueue;
     }
 
     /** Has the skipped messages delivered; fails if the consumer still lacks a subject that it has lost. */
-    void catchUp(JetStreamManagement jetStream, ConsumerInfo info) {
-        SkippedMessages owed = hasLoss(info) ? skipped : null;
+    void catchUp(ConsumerInfo info, Consumer<SkippedMessages> delivery) {
+        SkippedMessages owed = lossIn(info);
         if (owed == null) {
             return;
         }
@@ -131,24 +102,16 @@ final class FilterHistory {
                     0,
                     null);
         }
-        try {
-            owed.deliver(jetStream, info, listener.subjects());
-        } catch (TopologyException e) {
-            if (intact != null) {
-                throw e;
-            }
-            log.warn("{}", e.getMessage()); // they are older than the listener's subjects, and stay in their stream
-        }
+        log.warn("The {} goes back for the messages of {} that it has skipped", listener.describe(), owed.subjects());
+        delivery.accept(owed);
         // Another release may take the subjects away again before their messages are delivered.
-        intact = owed.after();
-        skipped = null;
+        seen.set(new SkippedMessages(List.of(), owed.after()));
     }
 
     /** A listener that names no subjects and leaves its consumer to others takes whatever that has. */
-    private List<String> missingIn(ConsumerInfo info) {
-        return listener.provision() == Provision.NONE
-                        && listener.filterSubjects().isEmpty()
-                ? List.of()
-                : listener.subjects().outside(SubjectFilters.of(info.getConsumerConfiguration()));
+    List<String> missingIn(ConsumerInfo info) {
+        boolean takesAny = listener.provision() == Provision.NONE
+                && listener.filterSubjects().isEmpty();
+        return takesAny ? List.of() : listener.subjects().outside(SubjectFilters.of(info.getConsumerConfiguration()));
     }
 }

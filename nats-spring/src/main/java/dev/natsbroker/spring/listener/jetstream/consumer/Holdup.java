@@ -2,84 +2,109 @@ package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.topology.BrokerMetadata;
+import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Reports messages that wait for another release, and notices when they hold up the listener's own. Thread-safe. */
+/**
+ * Notices when nobody takes the messages that wait for another release, and whether they hold up others. The evidence is the oldest of them, which
+ * keeps coming back. When it has done so for 30 seconds, that counts for all that are stored by then, or each would hold up its key for as long again.
+ *
+ * <p>Thread-safe if one thread at a time notes waiting messages.
+ */
 final class Holdup {
-    private static final Logger log = LoggerFactory.getLogger(Holdup.class);
     private static final Duration TOLERATED = Duration.ofSeconds(30);
-    private static final Duration LOG_INTERVAL = Duration.ofMinutes(5);
 
-    private final String consumer;
-    private final ReentrantLock lock = new ReentrantLock();
+    /** With the times at which it came first and last. */
+    private record Oldest(long sequence, String subject, long firstNanos, long lastNanos) {}
+
     private final NatsClock clock;
 
-    /** That of a message that has waited since the ack floor last moved; null if none has. */
-    private @Nullable String subject;
+    /** Those that were given up on the present evidence. One that comes again was redriven, so its release may be back. */
+    private final Set<Long> givenUp = new HashSet<>();
 
-    private long ackFloor;
-    private long toleratedUntil;
-    private long logDue;
-    private boolean isBlocking;
+    private Instant untakenUpTo = Instant.MIN;
+    private long evidenceExpires;
+    private volatile @Nullable Oldest oldest;
+    private volatile boolean holdsUpOthers;
 
-    Holdup(String consumer, NatsClock clock) {
-        this.consumer = consumer;
+    Holdup(NatsClock clock) {
         this.clock = clock;
-        this.logDue = clock.nanoTime();
+    }
+
+    /** An order by key has a limit of 1. */
+    static boolean isOrdered(ConsumerConfiguration consumer) {
+        return consumer.getMaxAckPending() == 1
+                || BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT.inForce(consumer.getMetadata()) != null;
     }
 
     void noteConsumer(ConsumerInfo info) {
-        lock.lock();
-        try {
-            if (info.getAckFloor().getStreamSequence() != ackFloor || info.getNumAckPending() == 0) {
-                ackFloor = info.getAckFloor().getStreamSequence();
-                subject = null;
-            }
-            ConsumerConfiguration limits = info.getConsumerConfiguration();
-            // An order by key has a limit of 1.
-            boolean isFull = limits.getMaxAckPending() > 0 && info.getNumAckPending() >= limits.getMaxAckPending();
-            boolean isOrdered = BrokerMetadata.MAX_ACK_PENDING_PER_SUBJECT.inForce(limits.getMetadata()) != null;
-            isBlocking = subject != null && clock.hasPassed(toleratedUntil) && (isFull || isOrdered);
-        } finally {
-            lock.unlock();
+        Oldest known = oldest;
+        if (known != null
+                && (info.getNumAckPending() == 0
+                        || info.getAckFloor().getStreamSequence() >= known.sequence
+                        || clock.nanoTime() - known.lastNanos
+                                > TOLERATED.plus(waited().multipliedBy(4)).toNanos())) {
+            oldest = null;
+        }
+        long limit = info.getConsumerConfiguration().getMaxAckPending();
+        // A busy consumer is full too, but not of messages that come again.
+        boolean isFull = limit > 0
+                && info.getNumAckPending() >= limit
+                && (info.getRedelivered() * 2 >= limit
+                        || info.getConsumerConfiguration().getMaxDeliver() > 0);
+        holdsUpOthers = info.getNumPending() > 0 && (isFull || isOrdered(info.getConsumerConfiguration()));
+    }
+
+    void noteWaiting(Message message) {
+        long sequence = message.metaData().streamSequence();
+        long now = clock.nanoTime();
+        Oldest known = oldest;
+        if (known == null || sequence <= known.sequence) {
+            long first = known != null && sequence == known.sequence ? known.firstNanos : now;
+            oldest = new Oldest(sequence, message.getSubject(), first, now);
         }
     }
 
-    void noteWaiting(String waiting) {
-        lock.lock();
-        try {
-            if (subject == null) {
-                subject = waiting;
-                toleratedUntil = clock.deadlineAfter(TOLERATED);
-            }
-            if (clock.hasPassed(logDue)) {
-                logDue = clock.deadlineAfter(LOG_INTERVAL);
-                log.warn("{}", describe(""));
-            }
-        } finally {
-            lock.unlock();
+    /** Whether the message that was just noted is to become a dead letter. */
+    boolean givesUp(Message message, ConsumerInfo info) {
+        long sequence = message.metaData().streamSequence();
+        Oldest known = oldest;
+        if (blockingSubject() != null && known != null && known.sequence == sequence) {
+            untakenUpTo = Objects.requireNonNullElse(
+                            info.getTimestamp(), message.metaData().timestamp())
+                    .toInstant();
+            givenUp.clear();
+        } else if (givenUp.contains(sequence) || clock.hasPassed(evidenceExpires)) {
+            untakenUpTo = Instant.MIN;
         }
+        if (!holdsUpOthers || message.metaData().timestamp().toInstant().isAfter(untakenUpTo)) {
+            return false;
+        }
+        oldest = null;
+        evidenceExpires = clock.deadlineAfter(TOLERATED);
+        return givenUp.add(sequence);
     }
 
+    Duration waited() {
+        Oldest known = oldest;
+        return Duration.ofNanos(known == null ? 0 : known.lastNanos - known.firstNanos);
+    }
+
+    boolean holdsUpOthers() {
+        return holdsUpOthers;
+    }
+
+    /** That of a message that nobody takes, if others are held up; otherwise null. */
     @Nullable
-    String problem() {
-        lock.lock();
-        try {
-            return isBlocking ? describe(", and hold up later ones") : null;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private String describe(String effect) {
-        return "Messages of the " + consumer + ", as on '" + subject
-                + "', wait for a release that has a method for them" + effect
-                + ". Start that release; or, to give them up, start once with the listener's provision set to overwrite";
+    String blockingSubject() {
+        Oldest known = oldest;
+        return known != null && holdsUpOthers && waited().compareTo(TOLERATED) >= 0 ? known.subject : null;
     }
 }

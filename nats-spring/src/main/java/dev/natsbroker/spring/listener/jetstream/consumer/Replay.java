@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.client.ConfigurationWriter;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.core.JetStreamException;
@@ -11,20 +12,21 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.StreamInfo;
-import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Moves a listener's consumer back to a time. It never moves forward, which would skip messages. Immutable; calls block. */
 public final class Replay {
 
-    /** As the sequence of a reset, this is the first unacknowledged message. */
-    private static final long ACK_FLOOR = 0;
+    private static final Set<DeliverPolicy> NOT_RESETTABLE =
+            Set.of(DeliverPolicy.New, DeliverPolicy.Last, DeliverPolicy.LastPerSubject);
 
     private final Connection connection;
     private final JetStreamOptions options;
@@ -128,7 +130,6 @@ public final class Replay {
         };
     }
 
-    /** A reset discards the unacknowledged messages, so it goes back at least to the first of them. */
     private void reset(JetStreamManagement jetStream, Instant time, String what)
             throws IOException, JetStreamApiException {
         StreamInfo stream = jetStream.getStreamInfo(streamName);
@@ -137,37 +138,11 @@ public final class Replay {
         if (sequence > info.getDelivered().getStreamSequence()) {
             return;
         }
-        // The ack floor may have risen meanwhile, and is reported as 0 before the first ack.
-        // A reset that the server will refuse comes first, so that the consumer has not been moved by then.
-        if (sequence <= info.getAckFloor().getStreamSequence()
-                || isOutOfReach(jetStream, stream, info.getConsumerConfiguration(), sequence)
-                || sequence < reset(jetStream, ACK_FLOOR, what)) {
-            reset(jetStream, sequence, what);
-        }
-    }
-
-    private boolean isOutOfReach(
-            JetStreamManagement jetStream, StreamInfo stream, ConsumerConfiguration configuration, long sequence)
-            throws IOException, JetStreamApiException {
-        return switch (configuration.getDeliverPolicy()) {
-            case All -> false;
-            case ByStartSequence -> sequence < configuration.getStartSequence();
-            case ByStartTime ->
-                sequence
-                        < sequenceAt(
-                                jetStream,
-                                stream,
-                                Objects.requireNonNull(configuration.getStartTime())
-                                        .toInstant());
-            case New, Last, LastPerSubject -> true;
-        };
-    }
-
-    /** Returns the sequence at which the consumer continues. */
-    private long reset(JetStreamManagement jetStream, long sequence, String what) throws JetStreamApiException {
+        // A detour by the ack floor repeats messages, also if the server then refuses to go further.
+        boolean isDirect = sequence <= info.getAckFloor().getStreamSequence()
+                || NOT_RESETTABLE.contains(info.getConsumerConfiguration().getDeliverPolicy());
         try {
-            ConsumerInfo response = jetStream.resetConsumer(streamName, name(), sequence);
-            return JsonValueUtils.readLong(response.getJv(), "reset_seq", sequence);
+            new ConfigurationWriter(connection, options).rewind(info, sequence, isDirect ? sequence : 0, sequence);
         } catch (IOException e) {
             throw new JetStreamException(
                     what + " got no response: " + e.getMessage()

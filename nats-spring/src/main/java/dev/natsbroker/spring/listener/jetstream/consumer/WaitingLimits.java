@@ -40,8 +40,7 @@ final class WaitingLimits {
             return present;
         }
         try {
-            ConsumerConfiguration relaxed = update(RelaxedLimit.MAX_DELIVER.relax(
-                    needsRoom(info) ? RelaxedLimit.MAX_ACK_PENDING.relax(present) : present));
+            ConsumerConfiguration relaxed = provisioner.edit(this::relaxed);
             log.warn(
                     "The {} has max_deliver {} and max_ack_pending {} while messages wait for another release",
                     listener.describe(),
@@ -58,6 +57,11 @@ final class WaitingLimits {
         }
     }
 
+    private ConsumerConfiguration relaxed(ConsumerInfo info) {
+        ConsumerConfiguration relaxed = RelaxedLimit.MAX_DELIVER.relax(info.getConsumerConfiguration());
+        return needsRoom(info) ? RelaxedLimit.MAX_ACK_PENDING.relax(relaxed) : relaxed;
+    }
+
     /** A limit that somebody has chosen stays, and so does the only bound on the buffer of a push consumer. */
     private boolean needsRoom(ConsumerInfo info) {
         return listener.maxAckPending() == null
@@ -71,17 +75,15 @@ final class WaitingLimits {
         ConsumerConfiguration present = info.getConsumerConfiguration();
         if (!RelaxedLimit.MAX_DELIVER.isIn(present) && !RelaxedLimit.MAX_ACK_PENDING.isIn(present)) {
             restoreNotBefore = clock.deadlineAfter(PAUSE);
-        } else if (listener.provision().mayCreate()
-                && clock.hasPassed(restoreNotBefore)
-                && (info.getRedelivered() == 0 || info.getNumAckPending() == 0)) {
-            update(RelaxedLimit.restoreAll(present));
+        } else if (listener.provision().mayCreate() && clock.hasPassed(restoreNotBefore) && isNothingWaiting(info)) {
+            provisioner.edit(now -> isNothingWaiting(now)
+                    ? RelaxedLimit.restoreAll(now.getConsumerConfiguration())
+                    : now.getConsumerConfiguration());
             log.info("The {} has its limits again", listener.describe());
         }
     }
 
-    private ConsumerConfiguration update(ConsumerConfiguration configuration) {
-        return provisioner
-                .request(jetStream -> jetStream.updateConsumer(listener.stream(), configuration))
-                .getConsumerConfiguration();
+    private static boolean isNothingWaiting(ConsumerInfo info) {
+        return info.getRedelivered() == 0 || info.getNumAckPending() == 0;
     }
 }

@@ -4,7 +4,6 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.listener.jetstream.consumer.SubjectOwners.Owner;
 import dev.natsbroker.spring.partition.ReadOrder;
-import dev.natsbroker.spring.topology.SkippedMessages;
 import io.nats.client.Message;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
@@ -19,6 +18,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The messages that a consumer delivers to this instance, although only another release has asked for them. They are returned to the server
  * until they reach an instance of that release. Each waits for a look at the consumer first, since its subject may have been dropped for good, and
- * since returning it must not use up its deliveries.
+ * since returning it must not use up its deliveries. If nobody takes them and they hold up others, they become dead letters.
  *
  * <p>Thread-safe. The lock lets one thread at a time return them.
  */
@@ -34,38 +36,58 @@ public final class WaitingMessages {
     private static final Logger log = LoggerFactory.getLogger(WaitingMessages.class);
     private static final Duration STEP = Duration.ofMillis(20);
     private static final Duration HOLD_MAX = Duration.ofSeconds(1);
+    private static final Duration QUIET_MAX = Duration.ofMinutes(1);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(5);
+
+    /** As the sequence of a reset, this is the first unacknowledged message. */
+    private static final long ACK_FLOOR = 0;
+
+    /** The arguments of {@link #take}. */
+    private record Held(Message message, @Nullable Predicate<String> claim, Consumer<Throwable> deadLetter) {}
 
     private final ConsumerProvisioner provisioner;
     private final ListenerConsumer listener;
     private final NatsClock clock;
     private final WaitingLimits limits;
     private final Holdup holdup;
-    private final Map<Long, Message> held = new ConcurrentSkipListMap<>();
+    private final BooleanSupplier hasDeadLetters;
+    private final Map<Long, Held> held = new ConcurrentSkipListMap<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final Lock lock = new ReentrantLock();
 
-    /** Up to this stream sequence, a subject without an owner needs no further look at the consumer. */
+    /** Up to this stream sequence, a message that nobody has asked for needs no further look at the consumer. */
     private volatile long checkedUpTo;
 
     private volatile SubjectOwners owners = SubjectOwners.ALL_OWN;
     private volatile Duration holdTime = HOLD_MAX;
     private volatile boolean isOpen;
     private volatile long followDue;
+    private volatile long logDue;
+    private volatile List<String> otherMethods = List.of();
 
-    public WaitingMessages(ConsumerProvisioner provisioner, NatsClock clock) {
+    public WaitingMessages(ConsumerProvisioner provisioner, NatsClock clock, BooleanSupplier hasDeadLetters) {
         this.provisioner = provisioner;
         this.listener = provisioner.settings();
         this.clock = clock;
         this.followDue = clock.deadlineAfter(ConsumerWatch.INTERVAL);
         this.limits = new WaitingLimits(provisioner, clock);
-        this.holdup = new Holdup(listener.describe(), clock);
+        this.holdup = new Holdup(clock);
+        this.hasDeadLetters = hasDeadLetters;
+        this.logDue = clock.nanoTime();
     }
 
     /** Called before the consumer's first message. */
     public void open(ConsumerInfo info) {
         isOpen = true;
         checkedUpTo = 0;
-        note(info);
+        SubjectOwners present = note(info);
+        List<String> ofOthers = new ArrayList<>(present.claimed().outside(present.own()));
+        ofOthers.addAll(otherMethods);
+        if (!ofOthers.isEmpty()
+                && Holdup.isOrdered(info.getConsumerConfiguration())
+                && !hasDeadLetters.getAsBoolean()) {
+            log.warn("{}", describe(ofOthers.get(0), true));
+        }
     }
 
     /** Called from time to time; blocks. */
@@ -89,6 +111,7 @@ public final class WaitingMessages {
         ConsumerConfiguration consumer = info.getConsumerConfiguration();
         SubjectOwners present = SubjectOwners.of(listener, consumer);
         owners = present;
+        otherMethods = provisioner.methods().ofOthers(consumer);
         if (consumer.getAckWait() != null) {
             holdTime = Collections.min(List.of(HOLD_MAX, consumer.getAckWait().dividedBy(3)));
         }
@@ -96,57 +119,61 @@ public final class WaitingMessages {
         return present;
     }
 
-    /** Takes a message over if its subject is another release's or dropped, and returns whether it has. Blocks if the subject is unknown. */
+    /**
+     * Whether a message is another release's, or of a dropped subject. Blocks if nobody had asked for it at the last look, since a release may have
+     * started meanwhile. Without an answer the message waits, if it can.
+     *
+     * @param claim which of the {@link ClaimedMethods} would take it; null if this release has a method for it
+     */
+    public boolean isUnasked(Message message, @Nullable Predicate<String> claim) {
+        Owner owner = ownerOf(message, claim);
+        if (owner == Owner.UNKNOWN && message.metaData().streamSequence() > checkedUpTo) {
+            if (!look()) {
+                return listener.ackPolicy() != AckPolicy.None;
+            }
+            owner = ownerOf(message, claim);
+        }
+        return owner == Owner.OTHER_RELEASE || owner == Owner.NOBODY;
+    }
+
+    private Owner ownerOf(Message message, @Nullable Predicate<String> claim) {
+        Owner owner = owners.ownerOf(message);
+        if (claim == null
+                || listener.ackPolicy() == AckPolicy.None
+                || owner == Owner.OTHER_RELEASE
+                || owner == Owner.NOBODY) {
+            return owner;
+        }
+        return otherMethods.stream().anyMatch(claim) ? Owner.OTHER_RELEASE : Owner.UNKNOWN;
+    }
+
+    private boolean look() {
+        try {
+            ConsumerInfo info = provisioner.find();
+            if (info != null && ReadOrder.isFromLeader(info.getClusterInfo())) {
+                note(info);
+                checkedUpTo = info.getDelivered().getStreamSequence();
+                return true;
+            }
+        } catch (NatsException e) {
+            log.debug("The subjects and methods of the {} are unknown", listener.describe(), e);
+        }
+        return false;
+    }
+
+    /** For a caller without methods and dead letters; returns whether it has taken the message over. */
     public boolean takeIfUnasked(Message message) {
-        boolean isUnasked = switch (owners.ownerOf(message)) {
-            case THIS_RELEASE -> false;
-            case OTHER_RELEASE, NOBODY -> true;
-            case UNKNOWN -> message.metaData().streamSequence() > checkedUpTo && isUnaskedNow(message);
-        };
+        boolean isUnasked = isUnasked(message, null);
         if (isUnasked) {
-            take(message);
+            take(message, null, cause -> message.nak());
         }
         return isUnasked;
     }
 
-    /** What the consumer's present state does not explain goes to the method. Without an answer the message waits, if it can. */
-    private boolean isUnaskedNow(Message message) {
-        try {
-            ConsumerInfo info = provisioner.find();
-            if (info != null && ReadOrder.isFromLeader(info.getClusterInfo())) {
-                Owner owner = note(info).ownerOf(message);
-                if (owner == Owner.UNKNOWN) {
-                    checkedUpTo = info.getDelivered().getStreamSequence();
-                }
-                return owner == Owner.OTHER_RELEASE || owner == Owner.NOBODY;
-            }
-        } catch (NatsException e) {
-            log.debug("The subjects of the {} are unknown", listener.describe(), e);
-        }
-        return listener.ackPolicy() != AckPolicy.None;
-    }
-
-    /** Takes over a message for which the listener has no method, unless no other release has one either. Blocks. */
-    public boolean takeIfClaimed(Message message) {
-        if (listener.ackPolicy() == AckPolicy.None) {
-            return false;
-        }
-        try {
-            ConsumerInfo info = provisioner.find();
-            if (info != null
-                    && !provisioner.methods().hasOtherFor(message.getSubject(), info.getConsumerConfiguration())) {
-                return false;
-            }
-        } catch (NatsException e) {
-            log.debug("The methods of other releases are unknown, so a message waits", e);
-        }
-        take(message);
-        return true;
-    }
-
-    private void take(Message message) {
+    /** Takes over a message that {@link #isUnasked}. */
+    public void take(Message message, @Nullable Predicate<String> claim, Consumer<Throwable> deadLetter) {
         if (listener.ackPolicy() != AckPolicy.None) {
-            held.put(message.metaData().streamSequence(), message);
+            held.put(message.metaData().streamSequence(), new Held(message, claim, deadLetter));
             schedule(STEP);
         }
     }
@@ -174,7 +201,7 @@ public final class WaitingMessages {
     /** False if some have to be held. */
     private boolean returnHeld() {
         lock.lock();
-        List<Message> messages = List.copyOf(held.values());
+        List<Held> messages = List.copyOf(held.values());
         try {
             ConsumerInfo info = messages.isEmpty() ? null : provisioner.find();
             if (info == null) {
@@ -193,11 +220,11 @@ public final class WaitingMessages {
         }
     }
 
-    private boolean settle(List<Message> messages, ConsumerInfo info) {
+    private boolean settle(List<Held> messages, ConsumerInfo info) {
         SubjectOwners present = note(info);
-        List<Message> waiting = new ArrayList<>();
-        List<Message> dropped = new ArrayList<>();
-        messages.forEach(message -> (present.ownerOf(message) == Owner.NOBODY ? dropped : waiting).add(message));
+        List<Held> waiting = new ArrayList<>();
+        List<Held> dropped = new ArrayList<>();
+        messages.forEach(each -> (present.ownerOf(each.message) == Owner.NOBODY ? dropped : waiting).add(each));
         boolean areReturned = waiting.isEmpty() || giveBack(waiting, info);
         if (!dropped.isEmpty()) {
             drop(dropped);
@@ -205,54 +232,71 @@ public final class WaitingMessages {
         return areReturned;
     }
 
-    private boolean giveBack(List<Message> messages, ConsumerInfo info) {
-        holdup.noteWaiting(messages.get(0).getSubject());
+    private boolean giveBack(List<Held> messages, ConsumerInfo info) {
+        if (clock.hasPassed(logDue)) {
+            logDue = clock.deadlineAfter(LOG_INTERVAL);
+            log.warn("{}", describe(messages.get(0).message.getSubject(), false));
+        }
         ConsumerConfiguration consumer = limits.relax(info);
         boolean areReturned = true;
-        for (Message message : messages) {
-            if (consumer.getMaxDeliver() > 0 && isOpen && isForOthers(message, consumer)) {
+        for (Held each : messages) {
+            Message message = each.message;
+            boolean isForOthers = isOpen && ownerOf(message, each.claim) == Owner.OTHER_RELEASE;
+            holdup.noteWaiting(message);
+            if (isForOthers && hasDeadLetters.getAsBoolean() && holdup.givesUp(message, info)) {
+                each.deadLetter.accept(new NatsException(
+                        "No running release has a method for this message, which held up later ones; redrive it when one runs",
+                        null));
+                release(each);
+            } else if (isForOthers && consumer.getMaxDeliver() > 0) {
                 message.inProgress();
                 areReturned = false;
             } else {
                 message.nakWithDelay(delayOf(message, info));
-                release(message);
+                release(each);
             }
         }
         return areReturned;
     }
 
-    private boolean isForOthers(Message message, ConsumerConfiguration consumer) {
-        return owners.ownerOf(message) == Owner.OTHER_RELEASE
-                || provisioner.methods().hasOtherFor(message.getSubject(), consumer);
-    }
-
-    /** Short at first, because the other release may be running. However many wait, about a thousand come again in a second. */
-    private static Duration delayOf(Message message, ConsumerInfo info) {
+    /** Short at first, because the other release may be running: about a thousand come again in a second. While nobody takes them, that falls to fifty. */
+    private Duration delayOf(Message message, ConsumerInfo info) {
         long growing =
                 Math.min(STEP.toMillis() * message.metaData().deliveredCount(), ConsumerWatch.INTERVAL.toMillis());
-        long mean = Math.max(growing, Math.min(info.getRedelivered(), info.getNumAckPending()));
+        long waiting = Math.min(info.getRedelivered(), info.getNumAckPending());
+        Duration quiet =
+                Collections.min(List.of(holdup.waited().multipliedBy(2), STEP.multipliedBy(waiting), QUIET_MAX));
+        boolean isAboutToEnd = holdup.holdsUpOthers() && hasDeadLetters.getAsBoolean();
+        long mean = Math.max(Math.max(growing, waiting), isAboutToEnd ? 0 : quiet.toMillis());
         // A server serves the instances in turn, so messages that keep their order can miss theirs for ever.
         return Duration.ofMillis(mean / 2 + ThreadLocalRandom.current().nextLong(mean + 1));
     }
 
     /** An acknowledgement would delete them from a work queue, where another consumer may be taking their subject over. */
-    private void drop(List<Message> messages) {
-        if (provisioner.request(jetStream -> FilterHistory.isWorkQueue(jetStream, listener.stream()))) {
-            provisioner.request(jetStream ->
-                    jetStream.resetConsumer(listener.stream(), listener.name(), SkippedMessages.ACK_FLOOR));
+    private void drop(List<Held> messages) {
+        if (provisioner.isWorkQueue()) {
+            provisioner.request(jetStream -> jetStream.resetConsumer(listener.stream(), listener.name(), ACK_FLOOR));
         } else {
-            messages.forEach(Message::ack);
+            messages.forEach(each -> each.message.ack());
         }
         messages.forEach(this::release);
         log.info("The {} skips {} messages of subjects that it no longer has", listener.describe(), messages.size());
     }
 
-    private void release(Message message) {
-        held.remove(message.metaData().streamSequence(), message);
+    private void release(Held each) {
+        held.remove(each.message.metaData().streamSequence(), each);
     }
 
     /** Why the listener's own messages are held up; null if they are not. */
     public @Nullable String problem() {
-        return holdup.problem();
+        String subject = holdup.blockingSubject();
+        return subject == null || hasDeadLetters.getAsBoolean() ? null : describe(subject, true);
+    }
+
+    private String describe(String subject, boolean holdUp) {
+        return "Messages of the " + listener.describe() + ", as on '" + subject
+                + "', wait for a release that has a method for them"
+                + (holdUp ? ", and hold up later ones. Set a dead letter subject, or start" : ". Start")
+                + " that release; or, to give them up, start once with the listener's provision set to overwrite";
     }
 }
