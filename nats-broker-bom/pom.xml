@@ -73,6 +73,12 @@
         <artifactId>nats-spring-debezium</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- The version whose internals nats-spring-debezium is tested with. A literal, since the properties are not published. -->
+      <dependency>
+        <groupId>io.debezium</groupId>
+        <artifactId>debezium-connector-postgres</artifactId>
+        <version>3.7.1.Final</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -37,7 +37,7 @@ def stem_of(pom):
 
 def modules():
     """The BOM says what is published."""
-    return [BOM] + [text(each, "artifactId") for each in ElementTree.parse(f"{BOM}/pom.xml").iterfind(".//dependency", POM)]
+    return [BOM] + [text(each, "artifactId") for each in ElementTree.parse(f"{BOM}/pom.xml").iterfind(".//dependency[groupId='dev.natsbroker']", POM)]
 
 
 def built_files(module, version):
