@@ -99,12 +99,15 @@ final class Capture implements Engine.Handler {
         }
     }
 
-    /** Stores messages that are not from the log, while it is held. */
+    /** Stores messages that are not from the log, while it is held. They count as changes, or a long copy would look like a silent database. */
     void storeBeside(List<ChangeMessage> batch) {
         if (!owner.isWanted()) {
             throw new CancellationException();
         }
-        checkpoint.advance(checkpoint.state().position(), publisher.publish(new LinkedHashSet<>(batch)), null);
+        checkpoint.advance(
+                checkpoint.state().position(),
+                publisher.publish(new LinkedHashSet<>(batch)),
+                batch.get(0).time());
         owner.saved(batch.size());
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.debezium;
 import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.catalog.Catalog;
 import dev.natsbroker.spring.debezium.resync.TableState;
+import dev.natsbroker.spring.debezium.resync.TableState.Cause;
 import dev.natsbroker.spring.debezium.resync.TableState.Sample;
 import dev.natsbroker.spring.debezium.resync.TableState.Scope;
 import dev.natsbroker.spring.debezium.resync.TableStates;
@@ -11,6 +12,7 @@ import dev.natsbroker.spring.debezium.resync.Visibility;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +37,7 @@ final class ChangeGate implements Capture.Gate {
     private final Map<String, Sample> samples = new ConcurrentHashMap<>();
     private final Semaphore progress = new Semaphore(0);
 
-    /** The last transaction that has changed each subject of the watched table. */
+    /** The last transaction that has changed each key of the watched table. */
     private final Map<String, Long> changes = new HashMap<>();
 
     private volatile @Nullable Catalog catalog;
@@ -68,7 +70,8 @@ final class ChangeGate implements Capture.Gate {
         if (!doubted.isEmpty()) {
             states = store.update(all -> all.with(
                     doubted,
-                    (table, state) -> state.doubted("one of its changes could not be decoded", Scope.ALL_ROWS)));
+                    (table, state) ->
+                            state.doubted("one of its changes could not be decoded", Scope.ALL_ROWS, Cause.GAP)));
         }
         return withheld;
     }
@@ -83,10 +86,9 @@ final class ChangeGate implements Capture.Gate {
             doubted.add(table);
             return true;
         }
-        register(table, message);
         LogPlace place = message.place();
         if (place != null && table.equals(watched)) {
-            noteChange(message.subject(), place.transaction());
+            noteChange(message.key(), place.transaction());
             Visibility copy = copied;
             wasWithheld = copy != null && copy.sees(place.transaction());
         }
@@ -106,19 +108,12 @@ final class ChangeGate implements Capture.Gate {
         return found == null ? !state.lacksKey() : found.hasKey();
     }
 
-    /** Before its first message, since the table may be gone by the next look at the catalog. */
-    private void register(String table, ChangeMessage message) {
-        if (!states.tables().containsKey(table) && !catalog().otherTables().contains(table)) {
-            states = store.update(all -> all.with(table, state -> state.withSample(new Sample(message.table(), null))));
-        }
-    }
-
-    private void noteChange(String subject, long transaction) {
+    private void noteChange(String key, long transaction) {
         if (changes.size() == CHANGES_MAX) {
             hasOverflowed = true;
             changes.clear();
         }
-        changes.put(subject, transaction);
+        changes.put(key, transaction);
     }
 
     @Override
@@ -133,10 +128,10 @@ final class ChangeGate implements Capture.Gate {
     /** Keeps a sample until its row is deleted, since a purge shows best in a row that seldom changes. */
     void sample(String table, ChangeMessage stored) {
         Sample old = sampleOf(table);
-        if (old == null
-                || old.key() == null
-                || (stored.isDelete() && stored.key().equals(old.key()))) {
-            samples.put(table, new Sample(stored.table(), stored.isDelete() ? null : stored.messageKey()));
+        if (!stored.isDelete() && (old == null || old.key() == null)) {
+            samples.put(table, new Sample(stored.table(), stored.messageKey()));
+        } else if (stored.isDelete() && old != null && stored.key().equals(old.key())) {
+            samples.put(table, new Sample(old.subjects(), null));
         }
     }
 
@@ -150,10 +145,7 @@ final class ChangeGate implements Capture.Gate {
         Map<String, Sample> unsaved = Map.copyOf(samples);
         if (!unsaved.isEmpty()) {
             states = store.update(all -> all.with(
-                    all.tables().keySet(),
-                    (table, state) -> Optional.ofNullable(unsaved.get(table))
-                            .map(state::withSample)
-                            .orElse(state)));
+                    unsaved.keySet(), (table, state) -> state.withSample(Objects.requireNonNull(unsaved.get(table)))));
             unsaved.forEach(samples::remove);
         }
     }
@@ -169,11 +161,20 @@ final class ChangeGate implements Capture.Gate {
         return reviewed;
     }
 
+    List<String> formerIdsOf(CapturedTable table) {
+        return states.idsOf(table).stream().filter(catalog()::lacks).toList();
+    }
+
     Catalog catalog() {
         return Objects.requireNonNull(catalog, "the catalog is reviewed before the engine starts");
     }
 
-    /** Whether all transactions that were committed before this LSN are stored. Waits a little for that. */
+    /** Whether all transactions that were committed before this LSN are stored. */
+    boolean hasReached(long lsn) {
+        return reached >= lsn;
+    }
+
+    /** Waits a little for that. */
     boolean hasReached(long lsn, Duration wait) throws InterruptedException {
         return reached >= lsn || (progress.tryAcquire(wait.toMillis(), TimeUnit.MILLISECONDS) && reached >= lsn);
     }
@@ -195,9 +196,9 @@ final class ChangeGate implements Capture.Gate {
         return changes.isEmpty();
     }
 
-    /** The subjects that have changed; null if there were too many since the read began. Call it with the capture held. */
+    /** The keys that have changed; null if there were too many since the read began. Call it with the capture held. */
     @Nullable
-    Set<String> changedSubjects() {
+    Set<String> changedKeys() {
         return hasOverflowed ? null : changes.keySet();
     }
 

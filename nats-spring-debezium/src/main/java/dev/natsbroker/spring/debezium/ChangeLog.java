@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.debezium.Position.Offset;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +14,12 @@ interface ChangeLog {
      * What a look at the database has shown.
      *
      * @param retainedBytes the log that the database keeps for this source; null if that is not known
+     * @param tables details for the health
      */
     record Inspection(
-            @Nullable Long retainedBytes, @Nullable String problem) {}
+            @Nullable Long retainedBytes, @Nullable String problem, Map<String, ?> tables) {
+        static final Inspection NONE = new Inspection(null, null, Map.of());
+    }
 
     /** What no two sources may share. */
     List<String> exclusiveResources();

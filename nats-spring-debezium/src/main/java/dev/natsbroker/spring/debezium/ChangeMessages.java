@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns the records of one run of an engine into messages, in their order. Used by one thread. */
 final class ChangeMessages {
@@ -52,36 +55,62 @@ final class ChangeMessages {
         return new ChangeMessage(tableOf(record), keyOf(record, operation), operation, payload, placeOf(record), time);
     }
 
-    /**
-     * The message that removes a row which its table no longer has. Rows without a key can only go all at once.
-     *
-     * @param table null if it is gone
-     */
-    ChangeMessage removalOf(ChangeMessage subject, StoredRow row, @Nullable TableSchema table) {
-        Instant now = clock.instant();
-        if (subject.lacksKey()) {
-            return new ChangeMessage(
-                    subject.table(),
-                    Tokens.ALL_ROWS,
-                    Envelopes.TRUNCATE,
-                    StateStore.JSON.writeValueAsBytes(row.truncation(now)),
-                    null,
-                    now);
-        }
-        List<JsonNode> key = Arrays.stream(subject.key().split(",", -1))
-                .flatMap(token -> row.envelope()
-                        .path("after")
-                        .valueStream()
-                        .filter(value -> Tokens.of(value.asString("")).equals(token))
-                        .limit(1))
-                .toList();
+    /** Without the work for a payload. */
+    ChangeMessage subjectOf(SourceRecord record) {
+        Envelopes.removeZones(record.key());
+        return ChangeMessage.on(tableOf(record) + "." + keyOf(record, Envelopes.READ));
+    }
+
+    /** The message that removes a row which its table no longer has. Rows without a key can only go all at once. */
+    ChangeMessage removalOf(ChangeMessage subject, StoredRow row, TableSchema table, List<String> identity) {
+        String operation = subject.lacksKey() ? Envelopes.TRUNCATE : Envelopes.DELETE;
+        JsonNode before = subject.lacksKey() ? null : oldRowOf(subject.key(), row, table, identity);
+        byte[] payload = StateStore.JSON.writeValueAsBytes(row.removal(operation, before, clock.instant()));
         return new ChangeMessage(
                 subject.table(),
-                subject.key(),
-                Envelopes.DELETE,
-                StateStore.JSON.writeValueAsBytes(row.deletion(now, table, key)),
+                subject.lacksKey() ? Tokens.ALL_ROWS : subject.key(),
+                operation,
+                payload,
                 null,
-                now);
+                clock.instant());
+    }
+
+    /** As in the log, only the replica identity has real values. So has the key, which a migration or a transform may have given other columns. */
+    private ObjectNode oldRowOf(String key, StoredRow row, TableSchema table, List<String> identity) {
+        ObjectNode before = blankRowOf(table);
+        before.setAll(row.valuesIn(identity, table.valueSchema()));
+        JsonNode stored = row.envelope().path("after");
+        List<String> names =
+                table.keySchema().fields().stream().map(Field::name).toList();
+        List<String> tokens = List.of(key.split(",", -1));
+        for (int i = 0; i < tokens.size(); i++) {
+            String token = tokens.get(i);
+            String present = i < names.size() ? names.get(i) : "";
+            List<String> matches = stored.propertyNames().stream()
+                    .filter(name -> Tokens.of(stored.get(name).asString("")).equals(token))
+                    .toList();
+            for (String name : matches.contains(present) ? List.of(present) : matches) {
+                before.set(name, stored.get(name));
+                if (names.size() == tokens.size() && !stored.has(present)) {
+                    before.set(present, stored.get(name));
+                }
+            }
+        }
+        return before;
+    }
+
+    /** Column by column, since a converter may have no value for one that its schema requires. */
+    private ObjectNode blankRowOf(TableSchema table) {
+        Struct blank = table.valueFromColumnData(new Object[0]);
+        Envelopes.removeZones(blank);
+        ObjectNode row = StateStore.JSON.createObjectNode();
+        for (Field column : blank.schema().fields()) {
+            Object value = blank.getWithoutDefault(column.name());
+            row.set(
+                    column.name(),
+                    value == null ? null : StateStore.JSON.readTree(json.fromConnectData("", column.schema(), value)));
+        }
+        return row;
     }
 
     /** The subject of a table such as {@code public.orders} without its last token, unless a transform changes it. */

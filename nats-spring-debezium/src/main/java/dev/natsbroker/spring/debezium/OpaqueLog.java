@@ -58,6 +58,6 @@ record OpaqueLog(String source, String connector, String subjects) implements Ch
         if (state != null) {
             requireOwn(state.position());
         }
-        return new Inspection(null, null);
+        return Inspection.NONE;
     }
 }

@@ -4,9 +4,9 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.debezium.Position.Offset;
 import dev.natsbroker.spring.debezium.PostgresDatabase.Facts;
 import dev.natsbroker.spring.debezium.PostgresDatabase.Slot;
-import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.catalog.Catalog;
 import dev.natsbroker.spring.debezium.resync.Markers;
+import dev.natsbroker.spring.debezium.resync.TableStates;
 import dev.natsbroker.spring.debezium.resync.TableStore;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,7 +18,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +37,7 @@ final class PostgresLog implements ChangeLog {
     private static final Logger log = LoggerFactory.getLogger(PostgresLog.class);
     private static final Duration SILENCE_MIN = Duration.ofMinutes(1);
 
+    private static final String TESTED_DEBEZIUM = "3.7.1.Final";
     private static final String UNDEFINED_OBJECT = "42704";
 
     // The members of the connector's offsets.
@@ -61,6 +61,7 @@ final class PostgresLog implements ChangeLog {
     private final boolean writesHeartbeats;
 
     PostgresLog(String source, String subjects, EngineProperties engine, DataSize slotSizeMax, TableStore tables) {
+        warnIfUntested(source, io.debezium.connector.postgresql.Module.version());
         this.engine = engine;
         this.tables = tables;
         this.source = source;
@@ -70,6 +71,16 @@ final class PostgresLog implements ChangeLog {
         this.writesHeartbeats = !engine.get("heartbeat.action.query").isBlank();
         this.silenceMax =
                 Collections.max(List.of(SILENCE_MIN, engine.heartbeatInterval().multipliedBy(3)));
+    }
+
+    static void warnIfUntested(String source, String version) {
+        if (!version.equals(TESTED_DEBEZIUM)) {
+            log.warn(
+                    "Source '{}' relies on internals of Debezium, and may fail or publish wrong values with the untested debezium-connector-postgres {}; use {}, which nats-broker-bom sets",
+                    source,
+                    version,
+                    TESTED_DEBEZIUM);
+        }
     }
 
     @Override
@@ -194,16 +205,8 @@ final class PostgresLog implements ChangeLog {
                 && String.valueOf(cause.getMessage()).contains(database.publicationName());
     }
 
-    Catalog catalog() {
-        return database.catalog();
-    }
-
-    Set<String> writersOf(CapturedTable table) {
-        return database.writersOf(table);
-    }
-
-    void maintainPublication() {
-        database.maintainPublication();
+    PostgresDatabase database() {
+        return database;
     }
 
     /** An LSN behind all that is committed. A marker follows it, if the database lets the source write one. */
@@ -287,15 +290,17 @@ final class PostgresLog implements ChangeLog {
         }
         Catalog catalog = database.catalog();
         problems.addAll(catalog.problems());
+        Map<String, ?> details = Map.of();
         if (state != null) {
-            problems.addAll(
-                    tables.read().problems(source, catalog, state.position().epoch()));
+            TableStates states = tables.read();
+            problems.addAll(states.problems(source, catalog));
+            details = states.details(catalog, state.position().epoch());
             ChangeLog.requireOrigin(source, originOf(facts), state.position());
             if (writesHeartbeats && !facts.isStandby()) {
                 silence(Duration.between(state.advanced(), now)).ifPresent(problems::add);
             }
         }
-        return new Inspection(retained, problems.isEmpty() ? null : String.join(". ", problems));
+        return new Inspection(retained, problems.isEmpty() ? null : String.join(". ", problems), details);
     }
 
     private Optional<String> silence(Duration silence) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.debezium.resync.StreamCounts;
+import dev.natsbroker.spring.debezium.resync.TableState.Cause;
 import dev.natsbroker.spring.debezium.resync.TableState.Sample;
 import dev.natsbroker.spring.debezium.resync.TableState.Scope;
 import dev.natsbroker.spring.debezium.resync.TableStates;
@@ -39,15 +40,8 @@ final class PurgeWatch {
                 .update(all -> all.withStreams(counts)
                         .with(
                                 purged,
-                                (table, state) ->
-                                        state.withoutSampleKey().doubted("its stream was purged", Scope.ALL_ROWS)));
-    }
-
-    /** Whether none of these streams removes rows by itself. */
-    boolean keepsRows(Set<String> streams) {
-        return streams.stream()
-                .flatMap(stream -> TargetStreams.infoOf(source.jetStream(), stream).stream())
-                .allMatch(info -> StreamCounts.keepsRows(info, source.clock().instant()));
+                                (table, state) -> state.withoutSampleKey()
+                                        .doubted("its stream was purged", Scope.ALL_ROWS, Cause.GAP)));
     }
 
     private List<String> purgedIn(String stream, StreamInfo info, TableStates states) {

@@ -8,6 +8,8 @@ import dev.natsbroker.spring.debezium.resync.ResyncReport.Keys;
 import dev.natsbroker.spring.debezium.resync.StoredRow;
 import dev.natsbroker.spring.debezium.resync.TableReader;
 import dev.natsbroker.spring.debezium.resync.TableReader.Chunk;
+import dev.natsbroker.spring.debezium.resync.TableState.Cause;
+import dev.natsbroker.spring.debezium.resync.TableState.Request;
 import dev.natsbroker.spring.debezium.resync.TableState.Sample;
 import dev.natsbroker.spring.debezium.resync.TableState.Scope;
 import dev.natsbroker.spring.debezium.resync.Visibility;
@@ -20,8 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A difference counts only if the engine has stored all that was committed when the table was read, and none of that was for the same key. Deletes come
  * first: if the table has got another key, a listener would otherwise delete the row that it has just written.
  *
+ * <p>It deletes only what this source has published of this table. Its {@link Cause} decides whether rows come again that the stream may have removed.
+ *
  * <p>Design note: Debezium's incremental snapshot needs a table for its signals, publishes every row, and knows nothing of rows that are gone.
  */
 final class Resync implements AutoCloseable {
@@ -40,6 +42,11 @@ final class Resync implements AutoCloseable {
 
     /** Its calls throw a {@link CancellationException} if the resync is no longer wanted. */
     interface Owner {
+        Request request();
+
+        /** Saves that all rows have to follow, also after a restart. */
+        void requireAllRows();
+
         /** Whether the transactions have ended that wrote to the table at the first call. */
         boolean haveWritersEnded(CapturedTable table);
 
@@ -66,13 +73,14 @@ final class Resync implements AutoCloseable {
 
     private final Source source;
     private final String id;
-    private final @Nullable CapturedTable table;
+    private final CapturedTable table;
     private final Scope scope;
     private final Owner owner;
     private final Capture capture;
     private final ChangeGate gate;
     private final ChangeMessages messages;
     private final StoredTable stored;
+    private final List<String> formerIds;
     private final Set<String> allSubjects = new TreeSet<>();
     private final List<String> suspects = new ArrayList<>();
 
@@ -84,17 +92,22 @@ final class Resync implements AutoCloseable {
     /** A row that the first chunk of keys has not seen may be missing from them. */
     private @Nullable Visibility visibleToKeys;
 
+    /** Whether a row was missing in a stream that removes messages. */
+    private boolean hasRemovedRows;
+
+    private boolean hasDroppedRows;
     private long rows;
     private Keys missing = Keys.NONE;
     private Keys different = Keys.NONE;
     private Keys extra = Keys.NONE;
     private Keys unreadable = Keys.NONE;
 
-    Resync(Source source, String id, Scope scope, Owner owner, Capture capture, ChangeGate gate) {
+    Resync(Source source, CapturedTable table, Owner owner, Capture capture, ChangeGate gate) {
         this.source = source;
-        this.id = id;
-        this.table = gate.catalog().tables().get(id);
-        this.scope = scope;
+        this.id = table.id();
+        this.table = table;
+        this.formerIds = gate.formerIdsOf(table);
+        this.scope = owner.request().scope();
         this.owner = owner;
         this.capture = capture;
         this.gate = gate;
@@ -104,7 +117,26 @@ final class Resync implements AutoCloseable {
 
     /** Whether the catalog still has the table that it has begun with. */
     boolean isCurrent() {
-        return Objects.equals(table, gate.catalog().tables().get(id));
+        CapturedTable now = gate.catalog().tables().get(id);
+        return now != null
+                && now.version().equals(table.version())
+                && now.publication().equals(table.publication())
+                && now.selection().equals(table.selection())
+                && now.uniqueColumns().equals(table.uniqueColumns())
+                && formerIds.stream().allMatch(gate.catalog()::lacks);
+    }
+
+    /** Why the stream is not in step after it; null if it is. */
+    @Nullable
+    String doubtAfter(ResyncReport report) {
+        String doubt = report.remainingDoubt(source.engine().snapshotsAllRows() && !hasRemovedRows);
+        return doubt == null && hasRemovedRows && (cause() == Cause.GAP || cause() == Cause.UNRESOLVED)
+                ? "changes may have been missed, and a resync would also repeat the rows that have expired or were handled"
+                : doubt;
+    }
+
+    private Cause cause() {
+        return owner.request().cause();
     }
 
     boolean hasBegunToRead() {
@@ -117,8 +149,7 @@ final class Resync implements AutoCloseable {
         stored.refresh();
         try {
             phase = switch (phase) {
-                case AWAITING_WRITERS ->
-                    table == null || owner.haveWritersEnded(table) ? Phase.CATCHING_UP : Phase.AWAITING_WRITERS;
+                case AWAITING_WRITERS -> owner.haveWritersEnded(table) ? Phase.CATCHING_UP : Phase.AWAITING_WRITERS;
                 case CATCHING_UP -> begin();
                 case READING_KEYS -> readKeys();
                 case DELETING -> delete();
@@ -138,39 +169,55 @@ final class Resync implements AutoCloseable {
 
     private Phase begin() {
         gate.watch(id);
-
         owner.catchUp();
-        Sample sample = gate.sampleOf(id);
-        allSubjects.add(
-                sample == null ? messages.usualSubjectsOf(source.engine().get("topic.prefix"), id) : sample.subjects());
-        return table == null || table.hasKey() ? Phase.READING_KEYS : Phase.COPYING;
+        allSubjects.add(subjectsOf(id));
+        formerIds.forEach(former -> allSubjects.add(subjectsOf(former)));
+        if (!table.hasKey()) {
+            return Phase.COPYING;
+        }
+        // An archive keeps the rows of truncated tables and removed partitions, and nothing tells those from other rows
+        // that are gone.
+        boolean isArchive =
+                source.engine().skips(Envelopes.TRUNCATE) || source.engine().skips(Envelopes.DELETE);
+        return isArchive ? Phase.COMPARING : Phase.READING_KEYS;
+    }
+
+    private String subjectsOf(String tableId) {
+        Sample sample = gate.sampleOf(tableId);
+        return sample == null ? usualSubjectsOf(tableId) : sample.subjects();
+    }
+
+    private String usualSubjectsOf(String tableId) {
+        return messages.usualSubjectsOf(source.engine().get("topic.prefix"), tableId);
     }
 
     /** A transform may drop or reroute the rows of a snapshot and not their changes, so those rows exist all the same. */
     private Phase readKeys() {
-
-        if (table != null) {
-            Chunk chunk = read(
-                    (message, record) -> {
-                        keys.add(message.key());
-                        allSubjects.add(message.table());
-                    },
-                    dropped -> keys.add(messageOf(dropped).key()));
-            visibleToKeys = readUpTo.isEmpty() ? chunk.visibility() : visibleToKeys;
-            if (!chunk.end().isEmpty()) {
-                readUpTo = chunk.end();
-                return Phase.READING_KEYS;
-            }
+        Chunk chunk = reader().read(
+                        readUpTo,
+                        List.of(),
+                        (record, any) -> {
+                            ChangeMessage subject = requireKey(messages.subjectOf(record), record);
+                            keys.add(subject.key());
+                            allSubjects.add(subject.table());
+                            return 0;
+                        },
+                        dropped -> {
+                            keys.add(messages.subjectOf(dropped).key());
+                            hasDroppedRows = true;
+                        });
+        visibleToKeys = readUpTo.isEmpty() ? chunk.visibility() : visibleToKeys;
+        if (chunk.end().isEmpty()) {
+            stored.beginListing(allSubjects);
         }
-        stored.beginListing(allSubjects);
-        readUpTo = List.of();
-        return Phase.DELETING;
+        readUpTo = chunk.end();
+        return readUpTo.isEmpty() ? Phase.DELETING : Phase.READING_KEYS;
     }
 
     private Phase delete() {
         if (!suspects.isEmpty()) {
             deleteSuspects();
-        } else if (stored.hasMoreSubjects() && !source.engine().skips(Envelopes.DELETE)) {
+        } else if (stored.hasMoreSubjects()) {
             stored.nextSubjects().stream()
                     .filter(subject -> keys.lacks(ChangeMessage.on(subject).key()))
                     .forEach(suspects::add);
@@ -196,11 +243,9 @@ final class Resync implements AutoCloseable {
                         .toList(),
                 (message, last) -> {
                     looked.incrementAndGet();
-                    last.filter(row -> row.isOf(id)
-                                    && stored.isLive(message, row)
-                                    && (visibleToKeys == null || isSeen(row, visibleToKeys)))
+                    last.filter(row -> isGone(message, row))
                             .ifPresent(row -> deletes.add(
-                                    messages.removalOf(message, row, table == null ? null : reader().schema())));
+                                    messages.removalOf(message, row, reader().schema(), table.identityColumns())));
                     return !deletes.isFull();
                 });
         correct(deletes.take()).ifPresent(deleted -> {
@@ -209,20 +254,61 @@ final class Resync implements AutoCloseable {
         });
     }
 
+    /** For a key that the table did not have. The row may have been inserted since, also under the table's new name. */
+    private boolean isGone(ChangeMessage subject, StoredRow row) {
+        Visibility visibility = Objects.requireNonNull(visibleToKeys);
+        if (!isOwn(row) || !stored.isLive(subject, row) || !isSeen(row, visibility)) {
+            return false;
+        }
+        if (subject.lacksKey()) {
+            return mayTruncate(subject);
+        }
+        // Debezium's router adds to the key, but not to that of a row which another transform has dropped.
+        if (hasDroppedRows
+                && subject.key().split(",", -1).length
+                        > reader().schema().keySchema().fields().size()) {
+            return false;
+        }
+        return formerIds.isEmpty()
+                || stored.last(ChangeMessage.on(subjectsOf(id) + "." + subject.key()))
+                        .map(renamed -> isSeen(renamed, visibility))
+                        .orElse(true);
+    }
+
+    private boolean isOwn(StoredRow row) {
+        return row.isFrom(source.engine().get("topic.prefix"), source.engine().get("database.dbname"))
+                && (row.table().equals(id) || formerIds.contains(row.table()));
+    }
+
+    /** Rerouted subjects may also have the rows of other tables. */
+    private boolean mayTruncate(ChangeMessage subject) {
+        return !source.engine().skips(Envelopes.TRUNCATE)
+                && (cause() == Cause.OPERATOR || subject.table().equals(usualSubjectsOf(id)));
+    }
+
     private Phase compare() {
-        if (table == null
-                || source.engine().skips(Envelopes.CREATE)
-                || source.engine().skips(Envelopes.UPDATE)) {
+        if (source.engine().skips(Envelopes.CREATE) || source.engine().skips(Envelopes.UPDATE)) {
             return Phase.FINISHED;
         }
         List<ChangeMessage> read = new ArrayList<>();
         List<ChangeMessage> undecoded = new ArrayList<>();
+        Set<ChangeMessage> attached = new HashSet<>();
         owner.hold(gate::beginRead);
-        Chunk chunk =
-                read((message, record) -> (Envelopes.lacksRow(record) ? undecoded : read).add(message), dropped -> {});
+        Chunk chunk = reader().read(
+                        readUpTo,
+                        owner.request().partitions(),
+                        (record, wasAttached) -> {
+                            ChangeMessage message = requireKey(messageOf(record), record);
+                            (Envelopes.lacksRow(record) ? undecoded : read).add(message);
+                            if (wasAttached) {
+                                attached.add(message);
+                            }
+                            return message.payload().length;
+                        },
+                        dropped -> {});
         owner.hold(() -> gate.forget(chunk.visibility()::sees));
         Set<ChangeMessage> absent = new HashSet<>();
-        Optional<List<ChangeMessage>> corrected = correct(differences(read, chunk.visibility(), absent));
+        Optional<List<ChangeMessage>> corrected = correct(differences(read, chunk.visibility(), attached, absent));
         if (corrected.isEmpty()) {
             return Phase.COMPARING;
         }
@@ -235,24 +321,37 @@ final class Resync implements AutoCloseable {
     }
 
     private List<ChangeMessage> differences(
-            List<ChangeMessage> read, Visibility visibility, Set<ChangeMessage> absent) {
+            List<ChangeMessage> read, Visibility visibility, Set<ChangeMessage> attached, Set<ChangeMessage> absent) {
         List<ChangeMessage> differences = new ArrayList<>();
         stored.lookUp(read, (message, last) -> {
-            boolean isNewer = last.isPresent() && !isSeen(last.get(), visibility);
-            Optional<StoredRow> live = last.filter(row -> stored.isLive(message, row));
-            if (live.isEmpty()) {
-                absent.add(message);
-            } else {
+            boolean isLive = last.isPresent() && stored.isLive(message, last.get());
+            if (isLive) {
                 gate.sample(id, message);
+            } else {
+                absent.add(message);
             }
-            boolean isWanted = last.isPresent() || scope != Scope.STORED_ROWS;
-            boolean isEqual = live.isPresent() && live.get().hasRowOf(StateStore.JSON.readTree(message.payload()));
-            if (isWanted && !isNewer && (!isEqual || scope == Scope.EQUAL_ROWS)) {
+            if (last.isEmpty()
+                    ? isMissed(message, attached.contains(message))
+                    : isSeen(last.get(), visibility) && (!isLive || isOutdated(last.get(), message))) {
                 differences.add(message);
             }
             return true;
         });
         return differences;
+    }
+
+    /** For a row of which the stream has no message. */
+    private boolean isMissed(ChangeMessage row, boolean wasAttached) {
+        boolean mayBeRemoved =
+                !wasAttached && !stored.keepsRows(row.table(), source.clock().instant());
+        hasRemovedRows |= mayBeRemoved;
+        return scope != Scope.STORED_ROWS && (!mayBeRemoved || scope == Scope.DRY_RUN || cause().wantsAllRows());
+    }
+
+    private boolean isOutdated(StoredRow row, ChangeMessage present) {
+        return (scope == Scope.EQUAL_ROWS && cause().wantsAllRows())
+                || ((isOwn(row) || cause() != Cause.SUSPICION || scope == Scope.DRY_RUN)
+                        && !row.hasRowOf(StateStore.JSON.readTree(present.payload())));
     }
 
     private boolean isSeen(StoredRow row, Visibility visibility) {
@@ -269,11 +368,10 @@ final class Resync implements AutoCloseable {
         List<ChangeMessage> valid = new ArrayList<>(corrections);
         AtomicBoolean isKnown = new AtomicBoolean();
         owner.hold(() -> {
-            Set<String> changed = gate.changedSubjects();
+            Set<String> changed = gate.changedKeys();
             if (changed != null) {
                 isKnown.set(true);
-                valid.removeIf(each ->
-                        changed.contains(each.subject()) || changed.contains(each.table() + "." + Tokens.ALL_ROWS));
+                valid.removeIf(each -> changed.contains(each.key()) || changed.contains(Tokens.ALL_ROWS));
                 publish(valid);
             }
         });
@@ -305,7 +403,7 @@ final class Resync implements AutoCloseable {
         rows += message.isTruncation() ? 0 : 1;
         if (Envelopes.lacksRow(record)) {
             unreadable = unreadable.plus(List.of(message.key()));
-        } else if (!message.isTruncation() || hasHadRows(message.table())) {
+        } else if (!message.isTruncation() || (mayTruncate(message) && hasHadRows(message.table()))) {
             batch.add(message);
         }
         if (batch.isFull()) {
@@ -321,25 +419,20 @@ final class Resync implements AutoCloseable {
 
     private void publish(List<ChangeMessage> batch) {
         if (scope != Scope.DRY_RUN && !batch.isEmpty()) {
+            if (scope == Scope.EQUAL_ROWS && phase == Phase.DELETING) {
+                owner.requireAllRows();
+            }
             capture.storeBeside(batch);
             batch.forEach(message -> gate.sample(id, message));
         }
     }
 
-    private Chunk read(BiConsumer<ChangeMessage, SourceRecord> taker, Consumer<SourceRecord> dropped) {
-        return reader().read(
-                        readUpTo,
-                        record -> {
-                            ChangeMessage message = messageOf(record);
-                            if (message.lacksKey() && !Envelopes.lacksRow(record)) {
-                                throw new NatsException(
-                                        "The rows of " + id
-                                                + " cannot be compared without their keys; remove the transform that drops them");
-                            }
-                            taker.accept(message, record);
-                            return message.payload().length;
-                        },
-                        dropped);
+    private ChangeMessage requireKey(ChangeMessage message, SourceRecord record) {
+        if (message.lacksKey() && !Envelopes.lacksRow(record)) {
+            throw new NatsException("The rows of " + id
+                    + " cannot be compared without their keys; remove the transform that drops them");
+        }
+        return message;
     }
 
     private ChangeMessage messageOf(SourceRecord record) {
@@ -352,7 +445,7 @@ final class Resync implements AutoCloseable {
 
     private TableReader reader() {
         if (reader == null) {
-            reader = new TableReader(source.engine().toProperties(), Objects.requireNonNull(table), source.clock());
+            reader = new TableReader(source.engine().toProperties(), table, source.clock());
         }
         return reader;
     }

@@ -38,7 +38,8 @@ final class SourceMeters implements MeterBinder {
                 .register(registry);
         Gauge.builder(
                         "nats.source.slot.size",
-                        () -> Objects.<Number>requireNonNullElse(source.report().retainedBytes(), Double.NaN))
+                        () -> Objects.<Number>requireNonNullElse(
+                                source.report().database().retainedBytes(), Double.NaN))
                 .description("Log that the database keeps for the source")
                 .baseUnit("bytes")
                 .tag("source", source.name())

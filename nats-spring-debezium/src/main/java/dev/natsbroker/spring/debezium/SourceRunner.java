@@ -211,7 +211,7 @@ final class SourceRunner implements Runnable {
         private void runWithTables(PostgresLog postgres) throws InterruptedException {
             ChangeGate gate = new ChangeGate(
                     source.store().tables(),
-                    postgres::catalog,
+                    postgres.database()::catalog,
                     !source.engine().get("transforms").isBlank());
             Properties properties = source.engine().toProperties();
             Markers.enable(properties);

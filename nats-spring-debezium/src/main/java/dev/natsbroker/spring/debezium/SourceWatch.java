@@ -23,12 +23,12 @@ final class SourceWatch {
     record Report(
             List<String> problems,
             @Nullable Instant lastChange,
-            @Nullable Long retainedBytes,
+            Inspection database,
             boolean isInSnapshot,
             @Nullable Instant checked) {}
 
     private final Source source;
-    private volatile Report report = new Report(List.of(), null, null, false, null);
+    private volatile Report report = new Report(List.of(), null, Inspection.NONE, false, null);
     private volatile boolean hasWarned;
 
     SourceWatch(Source source) {
@@ -44,7 +44,7 @@ final class SourceWatch {
         Instant now = source.clock().instant();
         List<String> problems = new ArrayList<>();
         SourceState state = null;
-        Long retained = null;
+        Inspection inspection = Inspection.NONE;
         try {
             Stored stored = source.store().read();
             state = stored == null ? null : stored.state();
@@ -54,22 +54,16 @@ final class SourceWatch {
         Optional.ofNullable(state).map(SourceState::problem).ifPresent(problems::add);
         Optional.ofNullable(state).flatMap(this::rewoundStream).ifPresent(problems::add);
         try {
-            Inspection inspection = source.log().inspect(state, source.clock().instant());
-            retained = inspection.retainedBytes();
+            inspection = source.log().inspect(state, source.clock().instant());
             Optional.ofNullable(inspection.problem()).ifPresent(problems::add);
             warnOnce(inspection.problem());
         } catch (RuntimeException e) {
             problems.add(String.valueOf(e.getMessage()));
             warnOnce(e.getMessage());
         }
-        report = state == null
-                ? new Report(problems, report.lastChange(), retained, false, now)
-                : new Report(
-                        problems,
-                        state.lastChange(),
-                        retained,
-                        state.position().offsets().isEmpty(),
-                        now);
+        boolean isInSnapshot = state != null && state.position().offsets().isEmpty();
+        report = new Report(
+                problems, state == null ? report.lastChange() : state.lastChange(), inspection, isInSnapshot, now);
     }
 
     private Optional<String> rewoundStream(SourceState state) {

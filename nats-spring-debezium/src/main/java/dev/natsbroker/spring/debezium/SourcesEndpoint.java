@@ -88,7 +88,7 @@ public final class SourcesEndpoint {
     public void accept(@Selector String source, @Selector String table) {
         request(source, all -> {
             stateOf(table, all);
-            return all.settled(table, null);
+            return all.with(table, state -> state.withoutRequest(null));
         });
     }
 
@@ -103,13 +103,10 @@ public final class SourcesEndpoint {
 
     private static Map<String, Object> describe(TableState table) {
         Map<String, Object> description = new LinkedHashMap<>();
-        Request request = table.request();
-        if (request == null) {
-            description.put("state", table.doubt() == null ? "in-step" : "out-of-step");
-        } else {
-            description.put("state", request.scope() == Scope.DRY_RUN ? "comparing" : "resyncing");
-            Optional.ofNullable(request.failure()).ifPresent(failure -> description.put("failure", failure));
-        }
+        description.put("state", table.status());
+        Optional.ofNullable(table.request())
+                .map(Request::failure)
+                .ifPresent(failure -> description.put("failure", failure));
         Optional.ofNullable(table.doubt()).ifPresent(doubt -> description.put("reason", doubt));
         return description;
     }

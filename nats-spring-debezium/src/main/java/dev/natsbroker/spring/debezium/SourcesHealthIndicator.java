@@ -41,7 +41,8 @@ final class SourcesHealthIndicator implements HealthIndicator {
         details.put("snapshot", report.isInSnapshot());
         Optional.ofNullable(report.checked()).ifPresent(time -> details.put("checked", time.toString()));
         Optional.ofNullable(report.lastChange()).ifPresent(time -> details.put("lastChange", time.toString()));
-        Optional.ofNullable(report.retainedBytes()).ifPresent(bytes -> details.put("slotBytes", bytes));
+        Optional.ofNullable(report.database().retainedBytes()).ifPresent(bytes -> details.put("slotBytes", bytes));
+        details.putAll(report.database().tables());
         return details;
     }
 }

@@ -2,8 +2,10 @@ package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.debezium.resync.StoredRow;
+import dev.natsbroker.spring.debezium.resync.StreamCounts;
 import dev.natsbroker.spring.debezium.resync.StreamReader;
 import dev.natsbroker.spring.debezium.resync.StreamReader.Page;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -21,13 +23,16 @@ final class StoredTable {
 
     private record Listing(String stream, String subjects) {}
 
+    private final JetStreamOperations jetStream;
     private final StreamReader reader;
     private final TargetStreams targets;
     private final Map<String, Optional<StoredRow>> truncations = new HashMap<>();
+    private final Map<String, Boolean> keepRows = new HashMap<>();
     private final Deque<Listing> listings = new ArrayDeque<>();
     private Page page = Page.BEFORE_FIRST;
 
     StoredTable(JetStreamOperations jetStream) {
+        this.jetStream = jetStream;
         this.reader = new StreamReader(jetStream, StateStore.JSON);
         this.targets = new TargetStreams(jetStream, false);
     }
@@ -35,19 +40,20 @@ final class StoredTable {
     /** The table may have been truncated meanwhile, and its stream may have got partitions. */
     void refresh() {
         truncations.clear();
+        keepRows.clear();
         targets.forget();
     }
 
     /** Gives the last message on the subject of each of these, for as long as the taker returns true. */
     void lookUp(List<ChangeMessage> messages, BiPredicate<ChangeMessage, Optional<StoredRow>> taker) {
-        for (int from = 0; from < messages.size(); from += REQUESTS_AT_ONCE) {
-            List<ChangeMessage> some = messages.subList(from, Math.min(messages.size(), from + REQUESTS_AT_ONCE));
-            List<Supplier<Optional<StoredRow>>> answers =
-                    some.stream().map(this::ask).toList();
-            for (int i = 0; i < some.size(); i++) {
-                if (!taker.test(some.get(i), answers.get(i).get())) {
-                    return;
-                }
+        Deque<Supplier<Optional<StoredRow>>> answers = new ArrayDeque<>();
+        for (int i = 0; i < messages.size(); i++) {
+            if (answers.size() <= REQUESTS_AT_ONCE / 2) {
+                messages.subList(i + answers.size(), Math.min(messages.size(), i + REQUESTS_AT_ONCE))
+                        .forEach(next -> answers.add(ask(next)));
+            }
+            if (!taker.test(messages.get(i), answers.remove().get())) {
+                return;
             }
         }
     }
@@ -69,6 +75,16 @@ final class StoredTable {
     /** The stream or the partitions for these subjects. */
     List<String> streamsOf(String subjects) {
         return targets.allStreamsOf(ChangeMessage.on(subjects + "." + Tokens.ALL_ROWS));
+    }
+
+    /** False if a row can be missing on these subjects because it has expired or was handled. */
+    boolean keepsRows(String subjects, Instant now) {
+        return keepRows.computeIfAbsent(
+                subjects,
+                any -> streamsOf(subjects).stream()
+                        .map(stream -> TargetStreams.infoOf(jetStream, stream)
+                                .orElseThrow(() -> StreamReader.leaderless(stream)))
+                        .allMatch(info -> StreamCounts.keepsRows(info, now)));
     }
 
     void beginListing(Collection<String> allSubjects) {

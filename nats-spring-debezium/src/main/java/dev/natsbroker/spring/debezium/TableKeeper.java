@@ -4,20 +4,24 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.resync.CatalogReview;
 import dev.natsbroker.spring.debezium.resync.ResyncReport;
+import dev.natsbroker.spring.debezium.resync.TableState.Cause;
 import dev.natsbroker.spring.debezium.resync.TableState.Request;
 import dev.natsbroker.spring.debezium.resync.TableState.Scope;
 import dev.natsbroker.spring.debezium.resync.TableStates;
 import dev.natsbroker.spring.debezium.resync.TableStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +36,14 @@ final class TableKeeper implements AutoCloseable {
     private static final Duration WRITERS_PERIOD = Duration.ofMillis(500);
     private static final BackOff BACK_OFF = new ExponentialBackOff(500, 2);
 
-    /** A resync that fails so often in a row makes way for the others, and begins again after them. */
+    /** A resync that fails so often in a row turns the health down, makes way for the others, and begins again after them. */
     private static final int FAILURES_MAX = 4;
 
+    /** The health is down after so many looks without progress, or after a minute. */
+    private static final int LOOKS_MAX = 30;
+
     private final Source source;
-    private final PostgresLog database;
+    private final PostgresLog postgres;
     private final TableStore store;
     private final Checkpoint checkpoint;
     private final Capture capture;
@@ -49,16 +56,21 @@ final class TableKeeper implements AutoCloseable {
     private String lastTable = "";
     private @Nullable Attempt attempt;
 
+    /** The names that no table had at the LSN {@link #goneAt}. */
+    private List<String> gone = List.of();
+
+    private long goneAt;
+
     /** @param onChange is told when a table gets out of step or into it */
     TableKeeper(
             Source source,
-            PostgresLog database,
+            PostgresLog postgres,
             Checkpoint checkpoint,
             Capture capture,
             ChangeGate gate,
             Runnable onChange) {
         this.source = source;
-        this.database = database;
+        this.postgres = postgres;
         this.store = source.store().tables();
         this.checkpoint = checkpoint;
         this.capture = capture;
@@ -78,11 +90,40 @@ final class TableKeeper implements AutoCloseable {
         TargetStreams.rewound(source.jetStream(), ends).ifPresent(stream -> {
             throw new LostPositionException(StreamEnds.describeLoss(source.name(), stream));
         });
-        database.maintainPublication();
+        postgres.database().maintainPublication();
         reviewCatalog();
+        forgetGoneTables();
         if (source.engine().snapshotsAllRows()) {
             lookForPurges(ends.keySet());
         }
+    }
+
+    /** Their rows stay in the stream. Their states are needed until their last changes are read, and the resync under a new name has ended. */
+    private void forgetGoneTables() {
+        if (!gate.hasReached(goneAt)) {
+            return;
+        }
+        for (String table : gone.stream().filter(gate.catalog()::lacks).toList()) {
+            if (states.of(table).doubt() != null) {
+                log.warn(
+                        "Source '{}' may not have published the last changes of {}, which no longer exists: {}",
+                        source.name(),
+                        table,
+                        states.of(table).doubt());
+            }
+            store.save(table, null);
+            states = store.update(all -> all.without(table));
+        }
+        gone = states.tables().keySet().stream()
+                .filter(table -> gate.catalog().lacks(table)
+                        && dueTables().noneMatch(due -> states.of(table).hasOid(due.oid())))
+                .toList();
+        goneAt = gone.isEmpty() ? 0 : postgres.markEnd();
+    }
+
+    private Stream<CapturedTable> dueTables() {
+        return gate.catalog().tables().values().stream()
+                .filter(table -> states.of(table.id()).request() != null);
     }
 
     private void lookForPurges(Set<String> streams) {
@@ -98,7 +139,8 @@ final class TableKeeper implements AutoCloseable {
 
     private void reviewCatalog() {
         Scope usual = source.engine().snapshotsAllRows() ? Scope.ALL_ROWS : Scope.STORED_ROWS;
-        states = gate.review((catalog, saved) -> new CatalogReview(catalog, capture.epoch(), isInSnapshot(), usual)
+        states = gate.review((catalog, saved) -> new CatalogReview(
+                        catalog, capture.epoch(), isInSnapshot(), states.equals(TableStates.NONE), usual)
                 .apply(saved)
                 .withSkipOfLog(false));
     }
@@ -131,14 +173,11 @@ final class TableKeeper implements AutoCloseable {
     }
 
     /** In turn. A table whose changes are not published would differ again at once, so it waits until they are. */
-    private Optional<String> nextTable() {
-        return states.tables().keySet().stream()
-                .filter(table -> states.of(table).request() != null)
-                .filter(table -> Optional.ofNullable(gate.catalog().tables().get(table))
-                        .map(CapturedTable::isPublished)
-                        .orElse(true))
-                .min(Comparator.comparing((String table) -> table.compareTo(lastTable) <= 0)
-                        .thenComparing(Comparator.naturalOrder()));
+    private Optional<CapturedTable> nextTable() {
+        return dueTables()
+                .filter(CapturedTable::isPublished)
+                .min(Comparator.comparing((CapturedTable table) -> table.id().compareTo(lastTable) <= 0)
+                        .thenComparing(CapturedTable::id));
     }
 
     @Override
@@ -152,26 +191,27 @@ final class TableKeeper implements AutoCloseable {
     /** The resync for one request. */
     private final class Attempt implements Resync.Owner {
         private final String table;
-        private final Request request;
         private final BooleanSupplier isRunning;
         private final Resync resync;
 
+        private Request request;
+        private Instant progressed = source.clock().instant();
         private BackOffExecution delays = BACK_OFF.start();
         private Instant nextStep = Instant.MIN;
         private int failures;
         private @Nullable Set<String> writers;
 
-        Attempt(String table, BooleanSupplier isRunning) {
-            this.table = table;
+        Attempt(CapturedTable captured, BooleanSupplier isRunning) {
+            this.table = captured.id();
             this.request = Objects.requireNonNull(states.of(table).request());
             this.isRunning = isRunning;
-            this.resync = new Resync(source, table, request.scope(), this, capture, gate);
+            this.resync = new Resync(source, captured, this, capture, gate);
             lastTable = table;
             log.info(
                     "Source '{}' compares {} with its stream, because {}",
                     source.name(),
                     table,
-                    Objects.requireNonNullElse(states.of(table).doubt(), "a dry run was requested"));
+                    states.of(table).reason());
             onChange.run();
         }
 
@@ -181,7 +221,13 @@ final class TableKeeper implements AutoCloseable {
                 if (source.clock().instant().isBefore(nextStep)) {
                     return false;
                 }
-                succeed(resync.step());
+                boolean isReading = resync.hasBegunToRead();
+                ResyncReport report = resync.step();
+                if (report != null) {
+                    finish(report);
+                } else if (isReading) {
+                    progress();
+                }
             } catch (CancellationException e) {
                 close();
             } catch (LostPositionException e) {
@@ -192,24 +238,43 @@ final class TableKeeper implements AutoCloseable {
             return true;
         }
 
-        private void succeed(@Nullable ResyncReport report) {
-            if (failures > 0) {
-                states = store.update(all -> all.with(table, state -> state.withFailure(request, null)));
-                failures = 0;
-                delays = BACK_OFF.start();
+        private void progress() {
+            progressed = source.clock().instant();
+            failures = 0;
+            delays = BACK_OFF.start();
+            save(request.with(request.cause(), null));
+        }
+
+        private void reportIfStalled(String awaited) {
+            Duration limit = Collections.min(
+                    List.of(Duration.ofMinutes(1), source.watchPeriod().multipliedBy(LOOKS_MAX)));
+            if (source.clock().instant().isAfter(progressed.plus(limit))) {
+                save(request.with(request.cause(), "a resync is due or running, but waits for " + awaited));
             }
-            if (report != null) {
-                finish(report);
+        }
+
+        private void save(Request newer) {
+            if (!newer.equals(request)) {
+                states = store.update(all -> all.with(table, state -> state.withProgressOf(newer)));
+                request = newer;
             }
+        }
+
+        @Override
+        public Request request() {
+            return request;
+        }
+
+        @Override
+        public void requireAllRows() {
+            save(request.with(Cause.NEW_ROWS, null));
         }
 
         private void finish(ResyncReport report) {
             reviewCatalog();
             requireWanted();
-            String doubt = report.remainingDoubt(source.engine().snapshotsAllRows()
-                    && purges.keepsRows(checkpoint.state().streamEnds().keySet()));
-            store.save(table, states.of(table).shape() == null ? null : report);
-            states = store.update(all -> all.finished(table, request, doubt));
+            store.save(table, report);
+            states = store.update(all -> all.with(table, state -> state.finished(request, resync.doubtAfter(report))));
             log.info(
                     "Source '{}' has compared {} rows of {}: {} were missing in the stream, {} different and {} extra",
                     source.name(),
@@ -233,27 +298,36 @@ final class TableKeeper implements AutoCloseable {
             nextStep = source.clock().instant().plusMillis(delays.nextBackOff());
             if (++failures >= FAILURES_MAX && states.of(table).lacksKey()) {
                 // Each attempt publishes all its rows again.
-                states = store.update(all -> all.finished(table, request, "its resync has failed: " + problem));
+                states = store.update(
+                        all -> all.with(table, state -> state.finished(request, "its resync has failed: " + problem)));
                 close();
-            } else if (failures >= FAILURES_MAX && !nextTable().equals(Optional.of(table))) {
-                close();
+            } else if (failures >= FAILURES_MAX) {
+                save(request.with(request.cause(), "its resync has failed, and is tried again: " + problem));
+                if (nextTable().filter(next -> !next.id().equals(table)).isPresent()) {
+                    close();
+                }
             }
-            states = store.update(all -> all.with(table, state -> state.withFailure(request, problem)));
         }
 
         @Override
         public boolean haveWritersEnded(CapturedTable written) {
-            Set<String> open = new HashSet<>(database.writersOf(written));
+            Set<String> open = new HashSet<>(postgres.database().writersOf(written));
             Optional.ofNullable(writers).ifPresent(open::retainAll);
             writers = open;
+            reportIfStalled("the transactions that write to the table");
             nextStep = open.isEmpty() ? Instant.MIN : source.clock().instant().plus(WRITERS_PERIOD);
             return open.isEmpty();
         }
 
         @Override
         public void catchUp() {
-            long end = database.markEnd();
-            await(() -> gate.hasReached(end, PAUSE));
+            long end = postgres.markEnd();
+            await(() -> {
+                progressed =
+                        Collections.max(List.of(progressed, checkpoint.state().advanced()));
+                reportIfStalled("the next change in the database");
+                return gate.hasReached(end, PAUSE);
+            });
             reviewCatalog();
             requireWanted();
         }

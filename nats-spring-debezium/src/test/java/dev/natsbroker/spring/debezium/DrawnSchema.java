@@ -7,12 +7,23 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Draws tables, and the writes and migrations for them. Each result is the SQL of one transaction. */
 final class DrawnSchema {
     private static final int KEYS = 30;
     private static final String LARGE = "(SELECT string_agg(md5((i + %d)::text), '') FROM generate_series(1, 150) i)";
     private static final List<String> TYPES = List.of("INT", "BIGINT", "TEXT", "BOOLEAN", "DATE", "UUID", "INT[]");
+
+    private static final List<String> MAINTENANCE = List.of(
+            "REINDEX TABLE CONCURRENTLY @table",
+            "VACUUM FULL @table",
+            "CLUSTER @table USING @pk",
+            "ALTER TABLE @table ALTER tenant SET STATISTICS 50",
+            "ALTER TABLE @table ALTER tenant SET DEFAULT 'a b'",
+            "ALTER TABLE @table ALTER tenant TYPE VARCHAR(50)",
+            "GRANT SELECT (body) ON @table TO PUBLIC",
+            "ALTER TABLE @table ADD @new TEXT");
 
     private final Random random;
     private final List<DrawnTable> tables = new ArrayList<>();
@@ -36,6 +47,21 @@ final class DrawnSchema {
     String migrate() {
         DrawnTable table = oneOf(tables);
         return table.write() + table.alter() + (random.nextBoolean() ? table.write() : "");
+    }
+
+    /** Statements that change no row, each for a transaction of its own. */
+    List<String> maintain() {
+        DrawnTable table = oneOf(tables);
+        List<String> choices = new ArrayList<>(MAINTENANCE);
+        if (table.isPartitioned) {
+            int from = 1000 + ++names;
+            String create = "CREATE TABLE @part%d PARTITION OF @table FOR VALUES FROM (%d) TO (%d)"
+                    .formatted(from, from, from + 1);
+            choices.addAll(List.of(create, create + "; DROP TABLE @part" + from, create + "; TRUNCATE @part" + from));
+        }
+        return Stream.of(oneOf(choices).replace("@new", "m" + ++names).split("; ", -1))
+                .map(table::sql)
+                .toList();
     }
 
     private <T> T oneOf(Collection<T> choices) {

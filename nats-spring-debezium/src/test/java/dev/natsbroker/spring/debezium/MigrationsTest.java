@@ -2,14 +2,16 @@ package dev.natsbroker.spring.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Drawn tables, writes, migrations and stops. Whenever the health is UP, the stream folded by key equals the tables. */
+/** Drawn tables, writes, migrations and stops. Whenever the health shows nothing, the stream folded by key equals the tables. Maintenance publishes nothing, and needs no operator. */
 @Tag("full")
 @Tag("capture")
 class MigrationsTest extends PostgresFixture {
@@ -40,10 +42,43 @@ class MigrationsTest extends PostgresFixture {
             }
             awaitInStep(instance);
 
-            assertThat(Folded.stream(stored()))
+            // The rows under a former name stay in the stream, like those of a partition while it was detached.
+            List<String> present =
+                    jdbc.queryForList("SELECT relname FROM pg_class WHERE NOT relispartition", String.class);
+            assertThat(Folded.stream(stored().stream()
+                            .filter(change -> present.contains(change.table()))
+                            .toList()))
                     .as("seed %d, round %d", SEED, round)
                     .containsExactlyElementsOf(Folded.database(jdbc));
+            assertThatMaintenanceGoesUnnoticed(schema, instance);
         }
+    }
+
+    @Test
+    void shouldRepeatNothingThatTheStreamHasRemoved() throws Exception {
+        DrawnSchema schema = new DrawnSchema(new Random(SEED));
+        streams.addStream(stream().maxMessages(5).build());
+        commit(schema.create(false) + schema.create(true));
+        Instance instance = startAndCatchUp();
+
+        for (int round = 0; round < ROUNDS; round++) {
+            commit(schema.write());
+            awaitInStep(instance);
+            assertThatMaintenanceGoesUnnoticed(schema, instance);
+        }
+    }
+
+    private void assertThatMaintenanceGoesUnnoticed(DrawnSchema schema, Instance instance) throws Exception {
+        long before = streams.getStreamInfo(name).getStreamState().getLastSequence();
+        for (int step = 0; step < 3; step++) {
+            schema.maintain().forEach(this::commit);
+        }
+        awaitResyncs(instance);
+
+        assertThat(instance.details().get("problem")).as("seed %d", SEED).isNull();
+        assertThat(streams.getStreamInfo(name).getStreamState().getLastSequence())
+                .as("seed %d", SEED)
+                .isEqualTo(before);
     }
 
     private void draw(Random random, DrawnSchema schema, ChangeSources sources) {

@@ -56,7 +56,7 @@ class PostgresDefaultsTest extends CatalogFixture {
         awaitDown(instance, "'public.returns' of table.include.list matches no table");
 
         jdbc.execute("CREATE TABLE returns (id INT PRIMARY KEY); INSERT INTO returns VALUES (1)");
-        awaitUp(instance);
+        awaitInStep(instance);
         run("DELETE FROM returns");
         awaitCaughtUp();
 

@@ -150,13 +150,24 @@ abstract class PostgresFixture {
                 .isEqualTo(Status.UP));
     }
 
-    /** Waits until all that is committed is stored, and the health is UP after a look that began since then. */
-    void awaitInStep(Instance instance) {
+    /** Waits until all that is committed is stored, and a look that began since then shows no resync. */
+    void awaitResyncs(Instance instance) {
         awaitCaughtUp();
         Instant since = Instant.now();
-        await().until(() -> instance.details().get("checked") instanceof String time
-                && Instant.parse(time).isAfter(since));
-        awaitUp(instance);
+        await().until(
+                        instance::details,
+                        details -> details.get("checked") instanceof String time
+                                && Instant.parse(time).isAfter(since)
+                                && !details.containsKey("resyncing")
+                                && !details.containsKey("comparing"));
+    }
+
+    void awaitInStep(Instance instance) {
+        awaitResyncs(instance);
+        if (!instance.health().getStatus().equals(Status.UP)) {
+            awaitUp(instance);
+            awaitResyncs(instance); // the end of a problem can start one
+        }
     }
 
     void dropSlot() {

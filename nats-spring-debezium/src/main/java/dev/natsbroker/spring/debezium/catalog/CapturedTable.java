@@ -5,12 +5,15 @@ import java.util.List;
 /**
  * A table whose changes a source publishes. When one of its hashes has changed, the log may not tell all that has happened to its rows.
  *
- * @param definition a hash of its name, columns, key and partitions, whatever the source's configuration
- * @param earlierDefinitions what that hash was, if it has only got columns without a default since then
+ * @param version a hash of its name, columns, key and partitions, whatever the source's configuration
+ * @param definition the same; that of a partitioned table also changes when any table loses a partition
  * @param publication a hash of the publication and of the table's entry in it, whatever the source's configuration; empty without a publication
  * @param selection a hash of the key and the columns that the configuration chooses
+ * @param earlierSelections for a table without a key, what that hash was if it has only got columns without a default since then
  * @param key a hash of the names and types of the columns in the key of Debezium's records; empty if those have none
  * @param uniqueColumns columns of an index that are unique and never null; empty if there are none
+ * @param identityColumns those whose values the log has for a delete
+ * @param partitions their oids, at every level
  * @param hasHiddenRows whether row-level security can hide some from the source
  * @param isPublished whether PostgreSQL sends all inserts, updates and deletes that the source does not skip
  */
@@ -18,12 +21,15 @@ public record CapturedTable(
         String schema,
         String name,
         long oid,
+        String version,
         String definition,
-        List<String> earlierDefinitions,
         String publication,
         String selection,
+        List<String> earlierSelections,
         String key,
         List<String> uniqueColumns,
+        List<String> identityColumns,
+        List<Long> partitions,
         boolean hasHiddenRows,
         boolean isPublished) {
     public boolean hasKey() {

@@ -48,6 +48,11 @@ public record Catalog(
                 problems);
     }
 
+    /** Whether no table has this id any more. */
+    public boolean lacks(String id) {
+        return !tables.containsKey(id) && !otherTables.contains(id);
+    }
+
     /** A table that is attached as a partition is gone under its own name. */
     private static boolean isPartOfCaptured(Table table, Schema schema, Map<String, CapturedTable> captured) {
         return schema.publication().filter(Publication::isViaRoot).isPresent()
@@ -61,16 +66,22 @@ public record Catalog(
                 table.schema(),
                 table.name(),
                 table.oid(),
-                Fingerprints.ofDefinition(table, schema),
-                Fingerprints.ofEarlierDefinitions(table, schema),
+                Fingerprints.ofDefinition(table, schema, false),
+                Fingerprints.ofDefinition(table, schema, true),
                 Fingerprints.ofPublication(table, schema),
-                Fingerprints.ofSelection(table, selection),
+                Fingerprints.ofSelection(table, selection, selection.columnsOf(table)),
+                Fingerprints.ofEarlierSelections(table, selection),
                 Fingerprints.ofKey(table, selection),
                 table.indexes().stream()
                         .filter(UniqueIndex::coversAllRows)
                         .findFirst()
                         .map(UniqueIndex::columns)
                         .orElse(List.of()),
+                table.columns().stream()
+                        .map(Column::name)
+                        .filter(name -> table.logs(List.of(name)))
+                        .toList(),
+                schema.withPartitions(table).skip(1).map(Table::oid).toList(),
                 table.access().hasHiddenRows(),
                 isPublished);
     }

@@ -17,22 +17,6 @@ final class Fingerprints {
 
     private Fingerprints() {}
 
-    static String ofDefinition(Table table, Schema schema) {
-        return ofDefinition(table, table.columns(), schema);
-    }
-
-    /** None if its definition would not show that the table was rewritten, which can fill a column. */
-    static List<String> ofEarlierDefinitions(Table table, Schema schema) {
-        List<Column> columns = table.columns();
-        return IntStream.iterate(
-                        columns.size() - 1,
-                        last -> last > 0 && !columns.get(last).hasDefault(),
-                        last -> last - 1)
-                .limit(table.hasToast() || table.keyIndex().isPresent() ? ADDED_COLUMNS_MAX : 0)
-                .mapToObj(count -> ofDefinition(table, columns.subList(0, count), schema))
-                .toList();
-    }
-
     static String ofKey(Table table, Selection selection) {
         List<Column> key = selection.keyOf(table);
         return key.isEmpty()
@@ -42,13 +26,13 @@ final class Fingerprints {
                         .toList());
     }
 
-    private static String ofDefinition(Table table, List<Column> columns, Schema schema) {
+    static String ofDefinition(Table table, Schema schema, boolean countsRemovedPartitions) {
         List<Object> parts = new ArrayList<>(List.of(table.id()));
-        columns.forEach(column -> parts.add(column.version()));
+        table.columns().forEach(column -> parts.add(column.version()));
         table.keyIndex().ifPresent(index -> parts.add(index.version()));
         schema.childrenOf(table).forEach(child -> parts.add(child.version()));
         schema.withPartitions(table).forEach(each -> parts.addAll(storageOf(each)));
-        if (table.isPartitioned()) {
+        if (table.isPartitioned() && countsRemovedPartitions) {
             // A partition that was created and dropped again leaves no other trace.
             parts.add(schema.server().removedPartitions());
         }
@@ -79,16 +63,26 @@ final class Fingerprints {
         return parts.isEmpty() ? "" : hash(parts);
     }
 
+    static List<String> ofEarlierSelections(Table table, Selection selection) {
+        List<Column> columns = selection.columnsOf(table);
+        return IntStream.iterate(
+                        columns.size() - 1,
+                        last -> last > 0 && !columns.get(last).hasDefault(),
+                        last -> last - 1)
+                .limit(selection.keyOf(table).isEmpty() ? ADDED_COLUMNS_MAX : 0)
+                .mapToObj(count -> ofSelection(table, selection, columns.subList(0, count)))
+                .toList();
+    }
+
     /** Also changes when the chosen key becomes unique, or the user comes to see all rows: the stream may lack some from before. */
-    static String ofSelection(Table table, Selection selection) {
+    static String ofSelection(Table table, Selection selection, List<Column> captured) {
         List<String> key = selection.keyOf(table).stream().map(Column::name).toList();
         String keyIndex = table.indexes().stream()
                 .filter(index -> index.identifiesRows() && key.containsAll(index.columns()))
                 .findFirst()
                 .map(UniqueIndex::version)
                 .orElse("");
-        List<String> columns =
-                selection.columnsOf(table).stream().map(Column::name).toList();
+        List<String> columns = captured.stream().map(Column::name).toList();
         return hash(List.of(key, keyIndex, columns, table.access().hasHiddenRows()));
     }
 

@@ -88,9 +88,14 @@ final class RowDecoder {
         return true;
     }
 
-    /** Null if the row or its key cannot be decoded. */
+    /** Null if the row or its key cannot be decoded. Without any values, each column has what a delete gives those that the log leaves out. */
     @Nullable
     Struct rowOf(@Nullable Object[] values) {
+        if (values.length == 0) {
+            Struct blank = new Struct(schema.valueSchema());
+            columns.forEach(column -> put(blank, column, null));
+            return blank;
+        }
         boolean failsWithKey = key.isEmpty() || (isKeyInRow && isStrict);
         if (failsWithKey ? !hasKey(values) : decodeKey(values) == null) {
             return null;

@@ -2,25 +2,32 @@ package dev.natsbroker.spring.debezium.resync;
 
 import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.catalog.Catalog;
+import dev.natsbroker.spring.debezium.resync.TableState.Cause;
+import dev.natsbroker.spring.debezium.resync.TableState.Request;
 import dev.natsbroker.spring.debezium.resync.TableState.Scope;
 import dev.natsbroker.spring.debezium.resync.TableState.Shape;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which tables need a resync, by comparing the catalog with what it was. No change is taken for harmless: the resync finds that out.
  *
  * @param epoch that of the source's position
  * @param isInSnapshot whether the first snapshot of that epoch has yet to end
+ * @param wasStopped whether the last look may be so long ago that a partition has come and gone
  * @param usual the scope where no change was missed, which leaves out the old rows if the snapshot does
  */
-public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot, Scope usual) {
+public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot, boolean wasStopped, Scope usual) {
 
     public TableStates apply(TableStates saved) {
         Map<String, TableState> tables = new TreeMap<>(saved.tables());
         tables.keySet().removeAll(catalog.otherTables());
-        tables.replaceAll((id, state) -> catalog.tables().containsKey(id) ? state : gone(state));
         catalog.tables().forEach((id, table) -> tables.put(id, review(table, saved)));
+        saved.tables().keySet().stream().filter(catalog::lacks).forEach(id -> handOver(id, saved.of(id), tables));
         return new TableStates(
                 epoch,
                 catalog.newestOid(),
@@ -29,62 +36,109 @@ public record CatalogReview(Catalog catalog, String epoch, boolean isInSnapshot,
                 saved.maySkipLog());
     }
 
-    private static TableState gone(TableState state) {
-        return state.shape() == null && state.request() != null
-                ? state
-                : state.withShape(null).requested("it was dropped, renamed or attached to another", Scope.STORED_ROWS);
+    /** What is due under a former name is due under the present one. */
+    private void handOver(String formerId, TableState former, Map<String, TableState> tables) {
+        Request due = former.request();
+        for (CapturedTable table : catalog.tables().values()) {
+            if (former.hasOid(table.oid()) && former.doubt() != null) {
+                tables.put(formerId, former.withoutRequest(null));
+                tables.computeIfPresent(
+                        table.id(),
+                        (id, state) -> due == null
+                                ? state.doubted(former.reason(), usual, Cause.GAP)
+                                : state.requested(former.doubt(), due.scope(), due.cause(), due.partitions()));
+            }
+        }
     }
 
     private TableState review(CapturedTable table, TableStates saved) {
         TableState old = saved.of(table.id());
         TableState state = old.withShape(shapeOf(table));
-        Shape before = old.shape();
         if (saved.epoch().isEmpty() && !saved.maySkipLog()) {
             return isInSnapshot ? state : state.withDryRun(); // nothing is known of what release 0.5.0 has stored
         }
-        if (before != null && !before.key().equals(table.key())) {
-            return state.withoutRequest(null).doubted("its key has changed", Scope.EQUAL_ROWS);
+        Shape before = old.shape() != null
+                ? old.shape()
+                : saved.idsOf(table).stream()
+                        .findFirst()
+                        .map(id -> saved.of(id).shape())
+                        .orElse(null);
+        boolean isNewEpoch = !saved.epoch().equals(epoch);
+        if (isNewEpoch && isInSnapshot) {
+            TableState fresh = state.withoutSampleKey().withoutRequest(null);
+            return rekeyed(
+                    state.lacksKey()
+                            ? fresh
+                            : fresh.doubted("the source has started over", Scope.STORED_ROWS, Cause.SUSPICION),
+                    before,
+                    table);
         }
-        if (!saved.epoch().equals(epoch)) {
-            return inNewEpoch(state.withoutSampleKey());
+        state = before == null || (table.oid() > saved.newestOid() && table.hasKey())
+                ? added(state, table, saved)
+                : altered(state, before, table, old.shape() == null ? Scope.ALL_ROWS : usual);
+        if (isNewEpoch) {
+            state = state.withoutSampleKey()
+                    .doubted(
+                            "the database has a new timeline, or a part of its log was skipped",
+                            Scope.ALL_ROWS,
+                            saved.maySkipLog() ? Cause.OPERATOR : Cause.SUSPICION);
         }
-        if (before == null) {
-            return added(state, table, saved);
-        }
-        if (!before.hasPublicationOf(table)) {
-            return state.doubted("its publication has changed", Scope.ALL_ROWS);
-        }
-        if (table.earlierDefinitions().contains(before.definition())) {
-            return state.lacksKey() ? state : state.doubted("it has got columns", Scope.STORED_ROWS);
-        }
-        if (!before.definition().equals(table.definition())) {
-            return state.doubted("its definition or its partitions have changed", usual);
-        }
-        return before.selection().equals(table.selection()) || state.lacksKey()
-                ? state
-                : state.doubted("the source captures other columns of it", usual);
+        return rekeyed(state, before, table);
     }
 
     private Shape shapeOf(CapturedTable table) {
-        boolean awaitsPublication = isInSnapshot && table.publication().isEmpty();
-        return awaitsPublication ? Shape.of(table).withoutPublication() : Shape.of(table);
+        String publication = isInSnapshot && table.publication().isEmpty() ? null : table.publication();
+        return new Shape(
+                table.oid(),
+                table.definition(),
+                publication,
+                table.selection(),
+                table.key(),
+                table.version(),
+                table.partitions());
     }
 
-    private TableState inNewEpoch(TableState state) {
-        if (!isInSnapshot) {
-            return state.doubted("the database has a new timeline, or a part of its log was skipped", Scope.ALL_ROWS);
+    private static TableState rekeyed(TableState state, @Nullable Shape before, CapturedTable table) {
+        return before == null || before.key().equals(table.key())
+                ? state
+                : (table.hasKey() ? state : state.withoutRequest(null))
+                        .doubted("its key has changed", Scope.EQUAL_ROWS, Cause.SUSPICION);
+    }
+
+    private TableState altered(TableState state, Shape before, CapturedTable table, Scope scope) {
+        boolean isAltered = !before.hasVersionOf(table)
+                || (wasStopped && table.hasKey() && !before.definition().equals(table.definition()));
+        if (!before.hasPublicationOf(table)) {
+            return state.doubted("its publication has changed", Scope.ALL_ROWS, Cause.GAP);
         }
-        TableState fresh = state.withoutRequest(null);
-        return state.lacksKey() ? fresh : fresh.requested("the source has started over", Scope.STORED_ROWS);
+        if (before.oid() != table.oid() || (isAltered && !table.isPublished())) {
+            return state.doubted("it was replaced, or was not published", scope, Cause.GAP);
+        }
+        boolean hasSameColumns = before.selection().equals(table.selection())
+                || table.earlierSelections().contains(before.selection());
+        if (!table.hasKey()) {
+            return isAltered
+                    ? state.doubted(
+                            hasSameColumns ? TableState.ALTERED : "its columns have changed", scope, Cause.SUSPICION)
+                    : state;
+        }
+        List<Long> added = new ArrayList<>(table.partitions());
+        added.removeAll(Objects.requireNonNullElse(before.partitions(), table.partitions()));
+        return isAltered || !hasSameColumns
+                ? state.requested(TableState.ALTERED, scope, Cause.SUSPICION, added)
+                : state;
     }
 
+    /** The log may have brought its rows already: from its creation, or while it was a partition. */
     private TableState added(TableState state, CapturedTable table, TableStates saved) {
         boolean wasCreated = table.oid() > saved.newestOid();
-        boolean wasRenamed = saved.tables().values().stream()
-                .map(TableState::shape)
-                .anyMatch(shape -> shape != null && shape.oid() == table.oid());
-        Scope scope = wasCreated || wasRenamed ? Scope.ALL_ROWS : usual;
-        boolean needsNoRows = wasCreated ? catalog.publishesAllTables() : scope == Scope.STORED_ROWS;
-        return state.lacksKey() && needsNoRows ? state : state.requested("it is new to the source", scope);
+        boolean wasPublished = wasCreated
+                ? catalog.publishesAllTables()
+                : saved.tables().values().stream().anyMatch(other -> other.hasPartition(table.oid()));
+        Scope scope = wasCreated ? Scope.ALL_ROWS : usual;
+        return state.lacksKey() && (wasPublished || scope == Scope.STORED_ROWS)
+                ? state
+                : state.requested(
+                        "it is new to the source", scope, wasPublished ? Cause.SUSPICION : Cause.NEW_ROWS, List.of());
     }
 }

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.debezium.resync;
 
-import io.debezium.relational.TableSchema;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,9 +28,14 @@ public record StoredRow(String stream, long sequence, Instant time, String heade
                                 : time.isAfter(truncation.time)));
     }
 
-    /** A transform can give several tables the same subjects. */
-    public boolean isOf(String table) {
-        return table.equals(tableOf(envelope));
+    /** A transform can give several tables the same subjects, also those of other sources and databases. */
+    public boolean isFrom(String topicPrefix, String database) {
+        return envelope.at("/source/name").asString(topicPrefix).equals(topicPrefix)
+                && envelope.at("/source/db").asString(database).equals(database);
+    }
+
+    public String table() {
+        return tableOf(envelope);
     }
 
     private static String tableOf(JsonNode envelope) {
@@ -48,7 +53,7 @@ public record StoredRow(String stream, long sequence, Instant time, String heade
 
     /** A missing column counts as NULL, so a new one without a default changes no row. */
     public boolean hasRowOf(JsonNode other) {
-        return isOf(tableOf(other)) && valuesOf(envelope).equals(valuesOf(other));
+        return tableOf(envelope).equals(tableOf(other)) && valuesOf(envelope).equals(valuesOf(other));
     }
 
     private static Map<String, JsonNode> valuesOf(JsonNode envelope) {
@@ -58,10 +63,10 @@ public record StoredRow(String stream, long sequence, Instant time, String heade
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** The envelope that empties its table. */
-    public ObjectNode truncation(Instant now) {
+    /** The envelope that deletes it, or empties its table. */
+    public ObjectNode removal(String operation, @Nullable JsonNode before, Instant now) {
         ObjectNode copy = (ObjectNode) envelope.deepCopy();
-        copy.put("op", "t").putNull("before").putNull("after");
+        copy.put("op", operation).putNull("after").set("before", before);
         ObjectNode source = copy.withObjectProperty("source")
                 .put("snapshot", "incremental")
                 .putNull("txId")
@@ -74,25 +79,14 @@ public record StoredRow(String stream, long sequence, Instant time, String heade
         return copy;
     }
 
-    /**
-     * The envelope that deletes it. The old row is fitted to the table's present columns, so that a listener with those can read it.
-     *
-     * @param table null if it is gone
-     * @param key the values in its subject, for a key whose columns were renamed
-     */
-    public ObjectNode deletion(Instant now, @Nullable TableSchema table, List<JsonNode> key) {
+    /** Its values in those of these columns that still have their type, so that a listener with the present types can read them. */
+    public ObjectNode valuesIn(Collection<String> columns, Schema present) {
         ObjectNode row = (ObjectNode) envelope.path("after").deepCopy();
-        if (table != null) {
-            List<Field> keyColumns = table.keySchema().fields();
-            for (int i = 0; i < key.size() && key.size() == keyColumns.size(); i++) {
-                row.putIfAbsent(keyColumns.get(i).name(), key.get(i));
-            }
-            table.valueSchema().fields().stream()
-                    .filter(column -> table.keySchema().field(column.name()) == null
-                            && !fits(row.path(column.name()), column.schema()))
-                    .forEach(column -> row.putNull(column.name()));
-        }
-        return truncation(now).put("op", "d").set("before", row);
+        return row.retain(present.fields().stream()
+                .filter(column -> fits(row.path(column.name()), column.schema()))
+                .map(Field::name)
+                .filter(columns::contains)
+                .toList());
     }
 
     private static boolean fits(JsonNode value, Schema column) {

@@ -81,6 +81,7 @@ public final class StreamReader {
         return () -> answer.get()
                 .optional("message")
                 .map(message -> rowOf(streams.get(0), message))
+                .filter(row -> row.header("Nats-Marker-Reason") == null) // it stands for messages that have expired
                 .or(() -> last(streams.subList(1, streams.size()), subject).get());
     }
 
@@ -129,7 +130,7 @@ public final class StreamReader {
         }
     }
 
-    private static NatsException leaderless(String stream) {
+    public static NatsException leaderless(String stream) {
         return new NatsException("Stream '" + stream + "' has no leader");
     }
 }

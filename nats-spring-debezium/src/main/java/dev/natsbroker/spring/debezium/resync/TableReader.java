@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
 
 /** Reads a table in chunks. Each has a short transaction of its own, so that a resync holds up neither a migration nor a vacuum. Used by one thread; calls block. */
 public final class TableReader implements AutoCloseable {
@@ -39,6 +39,16 @@ public final class TableReader implements AutoCloseable {
 
     private static final String BEGIN =
             "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL lock_timeout = '5s'";
+
+    /** Whether a row was written before its partition was attached, so that the log has not brought it. The mask keeps the age of a frozen row positive. */
+    private static final String WAS_ATTACHED = """
+            t.tableoid IN (%s) AND EXISTS (SELECT FROM pg_partition_ancestors(t.tableoid) JOIN pg_inherits i ON inhrelid = relid
+                WHERE (age(t.xmin) & 4294967295, i.cmin::text::int8) > (age(i.xmin) & 4294967295, t.cmin::text::int8))""";
+
+    public interface Taker {
+        /** Returns the size of what it keeps of the row, in bytes. */
+        int take(SourceRecord row, boolean wasAttached);
+    }
 
     /**
      * A part of the table that was read.
@@ -84,34 +94,40 @@ public final class TableReader implements AutoCloseable {
     /**
      * Reads the rows after the end of the previous chunk, or the first ones if that is empty.
      *
-     * @param taker returns the size of a row in bytes
+     * @param partitions the oids of those whose attached rows the taker is to be told
      * @param dropped gets the rows that a transform drops
      */
-    public Chunk read(List<String> after, ToIntFunction<SourceRecord> taker, Consumer<SourceRecord> dropped) {
+    public Chunk read(List<String> after, List<Long> partitions, Taker taker, Consumer<SourceRecord> dropped) {
         if (table.uniqueColumns().isEmpty()) {
             throw new NatsException(
                     "Table " + table.id() + " has no unique index on columns that are NOT NULL; create one on its key");
         }
         return inTransaction(() -> {
             Visibility visibility = visibility();
-            try (PreparedStatement query = prepare(chunkQuery(after.size()), after);
+            try (PreparedStatement query = prepare(chunkQuery(after.size(), partitions), after);
                     ResultSet rows = query.executeQuery()) {
                 return new Chunk(visibility, take(rows, taker, dropped));
             }
         });
     }
 
-    private String chunkQuery(int parameters) {
+    private String chunkQuery(int parameters, List<Long> partitions) throws SQLException {
+        // The privilege for single columns does not cover the system's.
+        boolean tellsAttached = !partitions.isEmpty()
+                && database.queryAndMap(
+                        "SELECT WHERE has_table_privilege(" + table.oid() + ", 'SELECT')", ResultSet::next);
+        String attached = tellsAttached
+                ? WAS_ATTACHED.formatted(StringUtils.collectionToCommaDelimitedString(partitions))
+                : "FALSE";
         String order = list(table.uniqueColumns().stream(), "");
         String after = parameters == 0
                 ? ""
                 : " WHERE (" + order + ") > (" + String.join(", ", Collections.nCopies(parameters, "?")) + ")";
-        return select() + ", " + list(table.uniqueColumns().stream(), "::text") + " FROM " + name() + " t" + after
-                + " ORDER BY " + order + " LIMIT " + CHUNK_ROWS;
+        return select() + ", " + attached + ", " + list(table.uniqueColumns().stream(), "::text") + " FROM " + name()
+                + " t" + after + " ORDER BY " + order + " LIMIT " + CHUNK_ROWS;
     }
 
-    private List<String> take(ResultSet rows, ToIntFunction<SourceRecord> taker, Consumer<SourceRecord> dropped)
-            throws SQLException {
+    private List<String> take(ResultSet rows, Taker taker, Consumer<SourceRecord> dropped) throws SQLException {
         List<String> end = new ArrayList<>();
         long bytes = 0;
         for (int count = 0; count < CHUNK_ROWS && bytes < CHUNK_BYTES; count++) {
@@ -121,13 +137,13 @@ public final class TableReader implements AutoCloseable {
             SourceRecord row = recordOf(rows);
             Optional<SourceRecord> transformed = records.transform(row);
             if (transformed.isPresent()) {
-                bytes += taker.applyAsInt(transformed.get());
+                bytes += taker.take(transformed.get(), rows.getBoolean(columns.size() + 1));
             } else {
                 dropped.accept(row);
             }
         }
         for (int i = 1; i <= table.uniqueColumns().size(); i++) {
-            end.add(rows.getString(columns.size() + i));
+            end.add(rows.getString(columns.size() + 1 + i));
         }
         return end;
     }

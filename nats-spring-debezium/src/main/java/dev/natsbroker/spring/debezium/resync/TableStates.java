@@ -2,6 +2,7 @@ package dev.natsbroker.spring.debezium.resync;
 
 import dev.natsbroker.spring.debezium.catalog.CapturedTable;
 import dev.natsbroker.spring.debezium.catalog.Catalog;
+import dev.natsbroker.spring.debezium.resync.TableState.Cause;
 import dev.natsbroker.spring.debezium.resync.TableState.Request;
 import dev.natsbroker.spring.debezium.resync.TableState.Scope;
 import dev.natsbroker.spring.debezium.resync.TableState.Shape;
@@ -47,25 +48,15 @@ public record TableStates(
         return new TableStates(epoch, newestOid, changed, streams, maySkipLog);
     }
 
-    /** Ends a resync, unless another has been requested since it began. That one need not repeat the equal rows again. */
-    public TableStates finished(String table, Request running, @Nullable String remainingDoubt) {
-        TableState state = of(table);
-        if (state.isRequested(running)) {
-            return settled(table, remainingDoubt);
-        }
-        String reason = state.doubt();
-        boolean hasRepeatedAll = running.scope() == Scope.EQUAL_ROWS && state.request() != null;
-        return hasRepeatedAll && reason != null
-                ? with(table, old -> old.withoutRequest(null).requested(reason, Scope.ALL_ROWS))
-                : this;
+    public TableStates without(String table) {
+        Map<String, TableState> rest = new TreeMap<>(tables);
+        rest.remove(table);
+        return new TableStates(epoch, newestOid, rest, streams, maySkipLog);
     }
 
-    /** Without the request for a table. One that is gone is forgotten. */
-    public TableStates settled(String table, @Nullable String remainingDoubt) {
-        TableState state = of(table);
-        Map<String, TableState> changed = new TreeMap<>(tables);
-        changed.compute(table, (any, old) -> state.shape() == null ? null : state.withoutRequest(remainingDoubt));
-        return new TableStates(epoch, newestOid, changed, streams, maySkipLog);
+    /** The ids under which a table is known: more than one for a while after it was renamed. */
+    public List<String> idsOf(CapturedTable table) {
+        return tables.keySet().stream().filter(id -> of(id).hasOid(table.oid())).toList();
     }
 
     public TableStates withStreams(Map<String, StreamCounts> newer) {
@@ -76,20 +67,15 @@ public record TableStates(
         return new TableStates(epoch, newestOid, tables, streams, isAllowed);
     }
 
-    /** For the health. The catalog may be ahead of these states, and that of an instance with other properties. */
-    public List<String> problems(String source, Catalog catalog, String currentEpoch) {
+    /** For the health: the tables that wait for an operator, or whose resync makes no progress. */
+    public List<String> problems(String source, Catalog catalog) {
         Map<String, List<String>> byProblem = new TreeMap<>();
-        Set<String> all = new TreeSet<>(tables.keySet());
-        all.addAll(catalog.tables().keySet());
-        for (String table : all) {
-            String problem = problemOf(of(table), source);
-            if (problem == null && !epoch.isEmpty() && (!epoch.equals(currentEpoch) || hasChanged(table, catalog))) {
-                problem = "the database has changed, and the source has not looked at it yet";
-            }
-            if (problem != null) {
+        tables.forEach((table, state) -> {
+            String problem = problemOf(state, source);
+            if (problem != null && !catalog.lacks(table)) {
                 byProblem.computeIfAbsent(problem, any -> new ArrayList<>()).add(table);
             }
-        }
+        });
         return byProblem.entrySet().stream()
                 .map(each -> "The stream may differ from " + each.getValue() + ", because " + each.getKey())
                 .toList();
@@ -97,26 +83,35 @@ public record TableStates(
 
     private static @Nullable String problemOf(TableState state, String source) {
         Request request = state.request();
-        if (state.doubt() == null) {
+        if (state.doubt() == null || state.isUnverified()) {
             return null;
         }
-        if (request == null || request.scope() == Scope.DRY_RUN) {
+        if (request == null || request.scope() == Scope.DRY_RUN || request.cause() == Cause.UNRESOLVED) {
             return state.doubt() + "; resync each with POST /actuator/natssources/" + source + "/<table>";
         }
-        return state.doubt()
-                + (request.failure() == null
-                        ? "; a resync is due or running"
-                        : "; its resync has failed, and is tried again: " + request.failure());
+        return request.failure() == null ? null : state.doubt() + "; " + request.failure();
+    }
+
+    /** The reason of each table that is not in step, by its status. The catalog may be ahead of these states, and that of an instance with other properties. */
+    public Map<String, Map<String, String>> details(Catalog catalog, String currentEpoch) {
+        Map<String, Map<String, String>> byStatus = new TreeMap<>();
+        Set<String> all = new TreeSet<>(tables.keySet());
+        all.addAll(catalog.tables().keySet());
+        for (String table : all) {
+            boolean isDue = !epoch.isEmpty() && (!epoch.equals(currentEpoch) || hasChanged(table, catalog));
+            byStatus.computeIfAbsent(isDue ? "resyncing" : of(table).status(), any -> new TreeMap<>())
+                    .put(table, isDue ? "the database has changed" : of(table).reason());
+        }
+        byStatus.remove(TableState.UNKNOWN.status());
+        return byStatus;
     }
 
     private boolean hasChanged(String id, Catalog catalog) {
         CapturedTable table = catalog.tables().get(id);
         Shape shape = of(id).shape();
         if (table == null) {
-            return !catalog.otherTables().contains(id);
+            return catalog.lacks(id);
         }
-        return shape == null
-                ? table.oid() > newestOid
-                : !shape.definition().equals(table.definition()) || !shape.hasPublicationOf(table);
+        return shape == null ? table.oid() > newestOid : !shape.hasVersionOf(table) || !shape.hasPublicationOf(table);
     }
 }

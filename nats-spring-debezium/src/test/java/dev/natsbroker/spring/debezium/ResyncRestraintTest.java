@@ -1,0 +1,262 @@
+package dev.natsbroker.spring.debezium;
+
+import static dev.natsbroker.spring.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.impl.Headers;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.health.contributor.Status;
+
+/** What a resync must not publish, each beside the nearest thing that it must. */
+@Tag("full")
+@Tag("capture")
+class ResyncRestraintTest extends PostgresFixture {
+    private static final String EVENTS = """
+            CREATE TABLE events (id INT %s, note TEXT) PARTITION BY RANGE (id);
+            CREATE TABLE e1 PARTITION OF events FOR VALUES FROM (10) TO (20);
+            CREATE TABLE e2 PARTITION OF events FOR VALUES FROM (20) TO (30);
+            CREATE TABLE e3 PARTITION OF events FOR VALUES FROM (30) TO (40);
+            INSERT INTO events VALUES (10), (20), (30)""";
+
+    private Instance instance;
+    private SourcesEndpoint endpoint;
+
+    private void run(String... properties) {
+        List<String> all = new ArrayList<>(Instance.ofSource(name, properties));
+        all.add("management.endpoints.web.exposure.include=natssources");
+        instance = start(all);
+        endpoint = instance.bean(SourcesEndpoint.class);
+        awaitInStep(instance);
+    }
+
+    private void runOnEmptiedWorkQueue() throws Exception {
+        streams.addStream(stream().retentionPolicy(RetentionPolicy.WorkQueue).build());
+        run();
+        streams.purgeStream(name);
+    }
+
+    private void migrate(String... transactions) {
+        List.of(transactions).forEach(jdbc::execute);
+        awaitInStep(instance);
+    }
+
+    private void migrateWhileStopped(String... transactions) {
+        instance.bean(ChangeSources.class).stop();
+        List.of(transactions).forEach(jdbc::execute);
+        instance.bean(ChangeSources.class).start();
+        awaitInStep(instance);
+    }
+
+    @Test
+    void shouldDeleteOnlyWhatIsGoneFromARenamedTableAndNothingOfADroppedOne() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute("INSERT INTO orders VALUES (1), (2)");
+        run();
+
+        migrate("DELETE FROM orders WHERE id = 2; ALTER TABLE orders RENAME TO customer_orders");
+        migrate("DROP TABLE customer_orders");
+
+        assertThat(stored())
+                .map(change -> change.table() + " " + change.brief())
+                .containsExactly("orders r 1", "orders r 2", "orders d 2", "customer_orders r 1");
+        assertThat(endpoint.tables(name)).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveTheRowsOfAnotherShardAlone() throws Exception {
+        streams.addStream(stream().build());
+        String west = name + "west";
+        String[] router = {
+            "properties.transforms=route",
+            "properties.transforms.route.type=org.apache.kafka.connect.transforms.RegexRouter",
+            "properties.transforms.route.regex=.*public(.*)",
+            "properties.transforms.route.replacement=" + name + ".all$1",
+            "properties.table.exclude.list=public.none"
+        };
+        jdbc.execute("CREATE DATABASE " + west);
+        database(west)
+                .execute(
+                        "CREATE TABLE events (id INT PRIMARY KEY); INSERT INTO events VALUES (11), (20); CREATE TABLE clicks AS SELECT 1 AS n");
+        jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+        run(router);
+        List<String> other = new ArrayList<>(Instance.reading(postgres, west, west));
+        other.addAll(Instance.ofSource(west, router));
+        other.addAll(Instance.ofSource(name, "enabled=false"));
+        start(other);
+        await().until(() -> stored().size() == 6);
+
+        migrate("ALTER TABLE events ADD paid BOOLEAN; TRUNCATE e1; CREATE TABLE clicks AS SELECT 2 AS n");
+
+        assertThat(briefs().stream().skip(6)).containsExactlyInAnyOrder("d 10", "r $none");
+    }
+
+    @Test
+    void shouldKeepAnArchiveAlsoWhenAskedForAResync() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+        jdbc.execute("INSERT INTO orders VALUES (1), (2); CREATE TABLE clicks AS SELECT 1 AS n");
+        run("properties.skipped.operations=t", "properties.table.include.list=public.(orders|events|clicks)");
+
+        migrate(
+                "DELETE FROM orders WHERE id = 1; TRUNCATE orders, clicks, e1; DROP TABLE e2; ALTER TABLE events DETACH PARTITION e3");
+        endpoint.resyncAll(name, true);
+        awaitInStep(instance);
+        endpoint.resyncAll(name, false);
+        awaitInStep(instance);
+
+        assertThat(briefs().stream().skip(6)).containsExactly("d 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEFAULT", "FULL"})
+    void shouldGiveADeleteWhatARealOneHas(String identity) throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute(
+                EVENTS.formatted(
+                        "PRIMARY KEY, same INT NOT NULL DEFAULT 5, day DATE, secret TEXT, token UUID, sum NUMERIC, tags INT[]"));
+        jdbc.execute(
+                "UPDATE events SET same = 10, note = 'a', day = now(), secret = 'b', token = md5('')::uuid, sum = 1.5, tags = '{1}'");
+        List.of("day", "secret", "token", "sum", "tags")
+                .forEach(column -> jdbc.execute("ALTER TABLE events ALTER " + column + " SET NOT NULL"));
+        List.of("events", "e1", "e2", "e3")
+                .forEach(table -> jdbc.execute("ALTER TABLE " + table + " REPLICA IDENTITY " + identity));
+        run();
+
+        migrate("WITH old AS (DELETE FROM e1 RETURNING *) INSERT INTO e1 SELECT * FROM old; TRUNCATE e1");
+
+        assertThat(briefs()).hasSize(6).endsWith("d 10", "c 10", "d 10");
+        assertThat(stored().get(5).envelope().get("before"))
+                .isEqualTo(stored().get(3).envelope().get("before"));
+    }
+
+    @Test
+    void shouldRepeatNoHandledRowButPublishThoseOfAnAttachedPartition() throws Exception {
+        jdbc.execute("INSERT INTO orders VALUES (1); " + EVENTS.formatted("PRIMARY KEY"));
+        runOnEmptiedWorkQueue();
+
+        migrate("REINDEX TABLE CONCURRENTLY orders", "VACUUM FULL events");
+        migrate("ALTER TABLE orders ALTER id TYPE BIGINT", "ALTER TABLE events DETACH PARTITION e3");
+        migrate("ALTER TABLE orders RENAME TO sales", "DROP TABLE e2");
+        assertThat(briefs()).isEmpty();
+
+        migrate("""
+                CREATE TABLE e4 (LIKE events); INSERT INTO e4 VALUES (40); ALTER TABLE events ATTACH PARTITION e4 FOR VALUES FROM (40) TO (50)""");
+        assertThat(stored())
+                .filteredOn(change -> change.table().equals("events"))
+                .map(StoredChange::brief)
+                .containsExactly("r 40");
+    }
+
+    @Test
+    void shouldNotRepeatWhatTheLogHasBroughtForANewTableOrPartition() throws Exception {
+        streams.addStream(stream().retentionPolicy(RetentionPolicy.Interest).build());
+        jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+        run();
+
+        migrate("""
+                CREATE TABLE e4 PARTITION OF events DEFAULT; INSERT INTO events VALUES (40);
+                CREATE TABLE lines (id INT PRIMARY KEY); INSERT INTO lines VALUES (1)""", "INSERT INTO events VALUES (41)");
+
+        assertThat(streams.getStreamInfo(name).getStreamState().getLastSequence())
+                .isEqualTo(6);
+    }
+
+    @Test
+    void shouldNotRepeatARowThatHasExpiredAndLeftAMarker() throws Exception {
+        streams.addStream(stream().maxMessages(2).build());
+        jdbc.execute("INSERT INTO orders VALUES (1)");
+        run();
+        nats.jetStream()
+                .publish("cdc." + name + ".public.orders.1", new Headers().put("Nats-Marker-Reason", "MaxAge"), null);
+
+        migrate("REINDEX TABLE CONCURRENTLY orders");
+
+        assertThat(streams.getStreamInfo(name).getStreamState().getLastSequence())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldReportMissedChangesOfAWorkQueueUntilAsked() throws Exception {
+        jdbc.execute("INSERT INTO orders VALUES (1); CREATE PUBLICATION nats_" + name + " FOR TABLE orders");
+        runOnEmptiedWorkQueue();
+
+        jdbc.execute(
+                "ALTER PUBLICATION nats_%1$s DROP TABLE orders; INSERT INTO orders VALUES (2); ALTER PUBLICATION nats_%1$s ADD TABLE orders"
+                        .formatted(name));
+        awaitResyncs(instance);
+        jdbc.execute("REINDEX TABLE CONCURRENTLY orders");
+        awaitResyncs(instance);
+
+        assertThat(briefs()).isEmpty();
+        awaitDown(instance, "[public.orders]", "may have been missed", "POST /actuator/natssources/");
+        endpoint.resync(name, "public.orders", false);
+        awaitInStep(instance);
+        assertThat(briefs()).containsExactly("r 1", "r 2");
+    }
+
+    @Test
+    void shouldBringBackTheRowsWhoseOldKeysItDeletesFromAWorkQueue() throws Exception {
+        runOnEmptiedWorkQueue();
+        migrate("INSERT INTO orders VALUES (1, 'a')");
+
+        migrate("ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (note)");
+
+        assertThat(briefs()).containsExactly("c 1", "d 1", "r a");
+        assertThat(stored().get(1).envelope().at("/before/id").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNeedNoOperatorForTheMaintenanceOfATableWithoutAKey() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute(EVENTS.formatted(""));
+        run();
+
+        migrate(
+                "CREATE TABLE e4 PARTITION OF events DEFAULT",
+                "VACUUM FULL events",
+                "ALTER TABLE events DETACH PARTITION e1",
+                "ALTER TABLE events ADD page TEXT");
+        migrate("INSERT INTO events VALUES (21); ALTER TABLE events RENAME TO visits");
+
+        assertThat(briefs()).containsExactly("r $none", "r $none", "r $none", "c $none");
+        assertThat(instance.details().get("unverified")).asString().contains("public.visits");
+    }
+
+    @Test
+    void shouldCompareOnlyTheTableThatHasLostAPartition() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+        jdbc.execute("CREATE TABLE visits (id INT PRIMARY KEY) PARTITION BY LIST (id)");
+        run();
+        migrate("INSERT INTO orders VALUES (1)"); // the engine starts again after its snapshot
+
+        migrate("DROP TABLE e1");
+        assertThat(endpoint.table(name, "public.visits")).containsOnlyKeys("state");
+
+        migrateWhileStopped(
+                "CREATE TABLE v1 PARTITION OF visits DEFAULT; INSERT INTO visits VALUES (1)", "DROP TABLE v1");
+        assertThat(briefs()).endsWith("d 10", "c 1", "d 1");
+    }
+
+    @Test
+    void shouldStayUpAndShowAResyncThatRuns() throws Exception {
+        streams.addStream(stream().build());
+        run();
+        try (var writer = jdbc.getDataSource().getConnection();
+                var insert = writer.createStatement()) {
+            insert.execute("BEGIN; INSERT INTO orders VALUES (1)");
+
+            endpoint.resync(name, "public.orders", false);
+
+            var health = await().until(instance::health, each -> each.toString().contains("public.orders"));
+            assertThat(health.getStatus()).isEqualTo(Status.UP);
+            assertThat(health.toString()).contains("resyncing={public.orders=an operator");
+        }
+    }
+}
