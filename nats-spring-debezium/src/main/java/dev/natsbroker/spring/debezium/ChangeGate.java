@@ -22,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ final class ChangeGate implements Capture.Gate {
 
     private final TableStore store;
     private final Supplier<Catalog> database;
+    private final Predicate<ChangeMessage> needsNoKey;
+    private final Map<String, Boolean> needNoKeyInBatch = new HashMap<>();
     private final boolean mayRemoveKeys;
     private final Map<String, Sample> samples = new ConcurrentHashMap<>();
     private final Semaphore progress = new Semaphore(0);
@@ -49,9 +52,11 @@ final class ChangeGate implements Capture.Gate {
     private boolean wasWithheld;
 
     /** @param mayRemoveKeys whether the engine has transforms, so that a change may lack its key on purpose */
-    ChangeGate(TableStore store, Supplier<Catalog> database, boolean mayRemoveKeys) {
+    ChangeGate(
+            TableStore store, Supplier<Catalog> database, Predicate<ChangeMessage> needsNoKey, boolean mayRemoveKeys) {
         this.store = store;
         this.database = database;
+        this.needsNoKey = needsNoKey;
         this.mayRemoveKeys = mayRemoveKeys;
     }
 
@@ -60,6 +65,7 @@ final class ChangeGate implements Capture.Gate {
         if (batch.entrySet().stream().anyMatch(each -> hasLostKey(each.getKey(), Envelopes.tableOf(each.getValue())))) {
             catalog = database.get();
         }
+        needNoKeyInBatch.clear();
         Set<ChangeMessage> withheld = new HashSet<>();
         Set<String> doubted = new HashSet<>();
         batch.forEach((message, record) -> {
@@ -81,7 +87,7 @@ final class ChangeGate implements Capture.Gate {
         if (table == null) {
             return record.value() == null && wasWithheld; // a tombstone goes with its delete
         }
-        wasWithheld = Envelopes.lacksRow(record) || hasLostKey(message, table);
+        wasWithheld = Envelopes.lacksRow(record) || (hasLostKey(message, table) && !goesWithoutKey(message, table));
         if (wasWithheld) {
             doubted.add(table);
             return true;
@@ -106,6 +112,14 @@ final class ChangeGate implements Capture.Gate {
         }
         CapturedTable found = catalog().tables().get(table);
         return found == null ? !state.lacksKey() : found.hasKey();
+    }
+
+    /** No resync can replace the change of a table that is captured under no name any more. */
+    private boolean goesWithoutKey(ChangeMessage message, String table) {
+        TableState state = states.of(table);
+        return catalog().lacks(table)
+                && catalog().tables().values().stream().noneMatch(each -> state.hasOid(each.oid()))
+                && needNoKeyInBatch.computeIfAbsent(message.table(), any -> needsNoKey.test(message));
     }
 
     private void noteChange(String key, long transaction) {

@@ -16,12 +16,10 @@ import java.util.TreeMap;
 /** Notices that a stream which keeps all rows has lost some. Used by the runner's thread; calls block. */
 final class PurgeWatch {
     private final Source source;
-
     private final StoredTable stored;
 
     PurgeWatch(Source source) {
         this.source = source;
-
         this.stored = new StoredTable(source.jetStream());
     }
 

@@ -22,9 +22,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Compares one table with its stream while the engine runs, and publishes what differs. A step that fails can be repeated. Used by the runner's thread.
@@ -81,6 +83,7 @@ final class Resync implements AutoCloseable {
     private final ChangeMessages messages;
     private final StoredTable stored;
     private final List<String> formerIds;
+    private final SingletonSupplier<List<String>> otherOrigins;
     private final Set<String> allSubjects = new TreeSet<>();
     private final List<String> suspects = new ArrayList<>();
 
@@ -107,6 +110,7 @@ final class Resync implements AutoCloseable {
         this.id = table.id();
         this.table = table;
         this.formerIds = gate.formerIdsOf(table);
+        this.otherOrigins = SingletonSupplier.of(() -> SharedSubjects.originsBeside(source, id));
         this.scope = owner.request().scope();
         this.owner = owner;
         this.capture = capture;
@@ -198,7 +202,7 @@ final class Resync implements AutoCloseable {
                         List.of(),
                         (record, any) -> {
                             ChangeMessage subject = requireKey(messages.subjectOf(record), record);
-                            keys.add(subject.key());
+                            keys.add(rowKeyOf(subject));
                             allSubjects.add(subject.table());
                             return 0;
                         },
@@ -214,12 +218,23 @@ final class Resync implements AutoCloseable {
         return readUpTo.isEmpty() ? Phase.DELETING : Phase.READING_KEYS;
     }
 
+    /** Debezium's router appends the table's name to the key, and a row is not gone because that name has changed. */
+    private String rowKeyOf(ChangeMessage message) {
+        return formerIds.isEmpty() || scope == Scope.EQUAL_ROWS
+                ? message.key()
+                : Stream.of(message.key().split(",", -1)).limit(keyColumns()).collect(Collectors.joining(","));
+    }
+
+    private int keyColumns() {
+        return reader().schema().keySchema().fields().size();
+    }
+
     private Phase delete() {
         if (!suspects.isEmpty()) {
             deleteSuspects();
         } else if (stored.hasMoreSubjects()) {
             stored.nextSubjects().stream()
-                    .filter(subject -> keys.lacks(ChangeMessage.on(subject).key()))
+                    .filter(subject -> keys.lacks(rowKeyOf(ChangeMessage.on(subject))))
                     .forEach(suspects::add);
         } else {
             KeyHashes next = keys.next();
@@ -263,10 +278,11 @@ final class Resync implements AutoCloseable {
         if (subject.lacksKey()) {
             return mayTruncate(subject);
         }
+        if (placeOf(row) == null && hasShardWithSameNames()) {
+            return false;
+        }
         // Debezium's router adds to the key, but not to that of a row which another transform has dropped.
-        if (hasDroppedRows
-                && subject.key().split(",", -1).length
-                        > reader().schema().keySchema().fields().size()) {
+        if (hasDroppedRows && subject.key().split(",", -1).length > keyColumns()) {
             return false;
         }
         return formerIds.isEmpty()
@@ -280,10 +296,18 @@ final class Resync implements AutoCloseable {
                 && (row.table().equals(id) || formerIds.contains(row.table()));
     }
 
-    /** Rerouted subjects may also have the rows of other tables. */
+    /** Then only the epoch in its place shows that a row is from this source. */
+    private boolean hasShardWithSameNames() {
+        String database = "database '" + source.engine().get("database.dbname") + "'";
+        return otherOrigins.obtain().stream().anyMatch(origin -> origin.contains(database));
+    }
+
+    /** Rerouted or shared subjects may also have the rows of other tables. */
     private boolean mayTruncate(ChangeMessage subject) {
         return !source.engine().skips(Envelopes.TRUNCATE)
-                && (cause() == Cause.OPERATOR || subject.table().equals(usualSubjectsOf(id)));
+                && (cause() == Cause.OPERATOR
+                        || (subject.table().equals(usualSubjectsOf(id))
+                                && otherOrigins.obtain().isEmpty()));
     }
 
     private Phase compare() {
@@ -354,8 +378,12 @@ final class Resync implements AutoCloseable {
                         && !row.hasRowOf(StateStore.JSON.readTree(present.payload())));
     }
 
+    private @Nullable LogPlace placeOf(StoredRow row) {
+        return LogPlace.fromHeader(row.header(LogPlace.HEADER), capture.epoch());
+    }
+
     private boolean isSeen(StoredRow row, Visibility visibility) {
-        LogPlace place = LogPlace.fromHeader(row.header(LogPlace.HEADER), capture.epoch());
+        LogPlace place = placeOf(row);
         return place == null || visibility.sees(place.transaction());
     }
 
@@ -403,7 +431,7 @@ final class Resync implements AutoCloseable {
         rows += message.isTruncation() ? 0 : 1;
         if (Envelopes.lacksRow(record)) {
             unreadable = unreadable.plus(List.of(message.key()));
-        } else if (!message.isTruncation() || (mayTruncate(message) && hasHadRows(message.table()))) {
+        } else if (!message.isTruncation() || (hasHadRows(message.table()) && mayTruncate(message))) {
             batch.add(message);
         }
         if (batch.isFull()) {

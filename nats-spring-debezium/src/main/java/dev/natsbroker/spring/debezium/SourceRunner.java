@@ -212,6 +212,7 @@ final class SourceRunner implements Runnable {
             ChangeGate gate = new ChangeGate(
                     source.store().tables(),
                     postgres.database()::catalog,
+                    message -> TargetStreams.needsNoKey(source.jetStream(), message),
                     !source.engine().get("transforms").isBlank());
             Properties properties = source.engine().toProperties();
             Markers.enable(properties);

@@ -34,6 +34,10 @@ final class StateStore {
         this.source = source;
     }
 
+    StateStore of(String other) {
+        return new StateStore(keyValue, other);
+    }
+
     TableStore tables() {
         return new TableStore(bucket, JSON, source);
     }

@@ -60,6 +60,12 @@ final class TargetStreams {
         }
     }
 
+    /** Whether it has a stream that keeps all messages of a subject, as rows without a key need. */
+    static boolean needsNoKey(JetStreamOperations jetStream, ChangeMessage message) {
+        Target target = jetStream.<@Nullable Target>execute(connection -> find(connection, message));
+        return target != null && target.configuration().getMaxMsgsPerSubject() <= 0;
+    }
+
     /** The headers of the last message on the subject of this one; null if there is none. */
     @Nullable
     Headers lastOnSubjectOf(ChangeMessage message) {

@@ -3,15 +3,25 @@ package dev.natsbroker.spring.debezium;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.bench.spring.Postgres;
+import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
+import io.nats.client.Nats;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.impl.Headers;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** What a resync must not publish, each beside the nearest thing that it must. */
 @Tag("full")
@@ -94,6 +104,101 @@ class ResyncRestraintTest extends PostgresFixture {
         migrate("ALTER TABLE events ADD paid BOOLEAN; TRUNCATE e1; CREATE TABLE clicks AS SELECT 2 AS n");
 
         assertThat(briefs().stream().skip(6)).containsExactlyInAnyOrder("d 10", "r $none");
+    }
+
+    @Test
+    void shouldLeaveTheRowsOfAShardWithTheSameNamesAlone() throws Exception {
+        streams.addStream(stream().build());
+        jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+        jdbc.execute("INSERT INTO orders VALUES (1)");
+        run("properties.table.exclude.list=public.none");
+        instance.bean(ChangeSources.class).stop(); // in one JVM, the names of their MBeans would collide
+        try (Postgres west = new Postgres(Postgres.installed().orElseThrow(), "wal_level = logical", "fsync = off")) {
+            west.start();
+            new JdbcTemplate(new DriverManagerDataSource(west.url())).execute("CREATE DATABASE " + name);
+            new JdbcTemplate(new DriverManagerDataSource(west.url().replace("/postgres?", "/" + name + "?")))
+                    .execute(
+                            "CREATE TABLE events (id INT PRIMARY KEY); INSERT INTO events VALUES (11); CREATE TABLE clicks AS SELECT 1 AS n");
+            List<String> other = new ArrayList<>(Instance.reading(west, name, "west"));
+            other.addAll(Instance.ofSource("west", "properties.topic.prefix=" + name));
+            other.addAll(Instance.ofSource(name, "enabled=false"));
+            Instance shard = start(other);
+            await().until(() -> stored().size() == 6);
+            shard.close();
+        }
+
+        migrateWhileStopped(
+                "UPDATE e1 SET note = 'a'; TRUNCATE e1; CREATE TABLE clicks AS SELECT 2 AS n; ALTER TABLE orders ALTER id TYPE INT USING 2");
+
+        assertThat(briefs().stream().skip(6)).containsExactlyInAnyOrder("u 10", "d 10", "r $none", "d 1", "r 2");
+    }
+
+    @Test
+    void shouldKeepTheRowsOfARenamedTableWhoseNameIsInTheKey() throws Exception {
+        streams.addStream(stream().retentionPolicy(RetentionPolicy.WorkQueue).build());
+        jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+        run(
+                "properties.transforms=route",
+                "properties.transforms.route.type=io.debezium.transforms.ByLogicalTableRouter",
+                "properties.transforms.route.topic.regex=(.*)public.*events",
+                "properties.transforms.route.topic.replacement=$1all");
+
+        migrate("TRUNCATE e1; ALTER TABLE events RENAME TO old_events");
+
+        assertThat(briefs().stream().skip(3)).singleElement().asString().startsWith("d 10,");
+    }
+
+    @Test
+    void shouldPublishTheUnreadChangesOfATableThatIsGone() throws Exception {
+        jdbc.execute("INSERT INTO orders VALUES (1)");
+        runOnEmptiedWorkQueue();
+
+        migrate(
+                "INSERT INTO orders VALUES (2); DELETE FROM orders WHERE id = 1; DROP TABLE orders",
+                "CREATE TABLE draft (id INT PRIMARY KEY); INSERT INTO draft VALUES (3); ALTER TABLE draft RENAME TO lines");
+
+        assertThat(stored())
+                .map(change -> change.op() + " " + change.envelope().findValue("id"))
+                .containsExactly("c 2", "d 1", "c 3");
+    }
+
+    @Test
+    void shouldGoOnAfterADroppedTableIfTheStreamNeedsKeys() throws Exception {
+        streams.addStream(stream().maxMessagesPerSubject(1).build());
+        jdbc.execute("CREATE TABLE lines (id INT PRIMARY KEY)");
+        run();
+
+        migrate("INSERT INTO orders VALUES (1); DROP TABLE orders", "INSERT INTO lines VALUES (2)");
+
+        assertThat(briefs()).containsExactly("c 2");
+    }
+
+    @Test
+    void shouldDeleteAlthoughItMayNotReadThePositionsOfOthers(@TempDir Path store) throws Exception {
+        String config = """
+                jetstream { store_dir: "%s" }
+                listen: "127.0.0.1:-1"
+                no_auth_user: app
+                authorization { users: [{user: app, password: p, permissions: {publish: {deny: "$JS.API.DIRECT.GET.*.$KV.*.other"}}}] }
+                """.formatted(store);
+        try (NatsBroker broker = NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
+                .loadText(config, BrokerOptions.defaults())
+                .options())) {
+            nats.close();
+            nats = Nats.connect(broker.clientUri().toString());
+            streams = nats.jetStreamManagement();
+            streams.addStream(stream().build());
+            jdbc.execute(EVENTS.formatted("PRIMARY KEY"));
+            instance = start(List.of(
+                    "nats.servers=" + broker.clientUri(), "nats.request-timeout=5s", "nats.connect-timeout=5s"));
+            awaitInStep(instance);
+            nats.keyValue(StateStore.BUCKET).put("other", "hidden");
+
+            migrate("TRUNCATE e1");
+
+            assertThat(briefs()).endsWith("d 10");
+            instance.close();
+        }
     }
 
     @Test
