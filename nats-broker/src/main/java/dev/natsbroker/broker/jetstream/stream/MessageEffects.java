@@ -65,6 +65,9 @@ final class MessageEffects {
     /** A published message was appended. */
     void stored(long sequence, IncomingMessage message) {
         republisher.stored(message.message(), message.lastOfSubject());
+        if (context.config().allowMsgSchedules()) {
+            schedules.endDelay(sequence, message); // first, or a full stream would evict another message for it
+        }
         limits.stored(message.message());
         register(sequence, message);
     }
@@ -113,7 +116,7 @@ final class MessageEffects {
             rollUp(message, sequence + 1);
         }
         if (context.config().allowMsgSchedules()) {
-            schedules.skipped(sequence, message);
+            schedules.endDelay(sequence, message);
             usage.shrunk();
         }
     }

@@ -78,6 +78,29 @@ class DelayedMessagesTest {
     }
 
     @Test
+    void shouldNotDisplaceAnotherFromAFullStreamWhenItIsDue() {
+        create("'allow_msg_schedules':true,'max_msgs':2");
+        publish("2m", "X: 1");
+        publish("1m", "X: 1");
+
+        server.run(Duration.ofSeconds(61));
+
+        assertThat(stateAfter(Duration.ofMinutes(1)).path("subjects")).hasToString("{\"s.a\":2}");
+    }
+
+    @Test
+    void shouldStoreManyThatAreDueAtOnceWithoutAPause() {
+        create("'allow_msg_schedules':true,'storage':'memory'");
+        for (int i = 0; i < 1_100; i++) {
+            publish("10m", "X: 1");
+        }
+
+        server.run(Duration.ofMinutes(11));
+
+        assertThat(stateAfter(Duration.ofMillis(100)).path("subjects")).hasToString("{\"s.a\":1100}");
+    }
+
+    @Test
     void shouldBeCancelledByItsSequence() {
         create("'allow_msg_schedules':true");
         assertThat(publish("1m", "X: 1")).contains("\"seq\":1");

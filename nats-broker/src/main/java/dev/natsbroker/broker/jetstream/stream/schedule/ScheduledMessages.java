@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScheduledMessages {
     private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The number of messages read or published before yielding to the lane's other work. */
@@ -75,8 +76,8 @@ public final class ScheduledMessages {
         }
     }
 
-    /** A message that no consumer wants has taken a sequence. If it was delayed, it must not fire again. */
-    public void skipped(long sequence, IncomingMessage incoming) {
+    /** A message has taken a sequence, stored or not. If it was delayed, the one that has waited for it is removed. */
+    public void endDelay(long sequence, IncomingMessage incoming) {
         if (DelayedSubjects.areSchedulerOf(incoming.headers())) {
             end(sequence, incoming.headers());
         }
@@ -272,13 +273,17 @@ public final class ScheduledMessages {
     }
 
     private void arm() {
+        arm(LEAST_NANOS);
+    }
+
+    private void arm(long leastNanos) {
         long now = now(); // first: it may change what is due
         ScheduleTable.Entry first = table.first();
-        if (first == null || closed || timer != null && timerNanos <= first.dueNanos()) {
+        if (first == null || closed || timer != null && timerNanos <= Math.max(first.dueNanos(), now + leastNanos)) {
             return;
         }
         stop();
-        timerNanos = Math.max(first.dueNanos(), now + LEAST_NANOS);
+        timerNanos = Math.max(first.dueNanos(), now + leastNanos);
         timer = context.services().lane().timers().towards(timerNanos, this::fire);
     }
 
@@ -287,12 +292,14 @@ public final class ScheduledMessages {
         if (!context.isActive()) {
             return;
         }
+        int before = table.size();
         for (ScheduleTable.Entry entry : due()) {
             if (entry.equals(table.get(entry.subject()))) {
                 store.attempt(() -> fire(entry)); // after a failed read it stays due
             }
         }
-        arm();
+        // Only schedules that end are hurried: those that repeat or fail could keep the lane busy for ever.
+        arm(before - table.size() > TURN / 2 ? BACKLOG_NANOS : LEAST_NANOS);
     }
 
     /** The schedules that are due, in sequence order. */
