@@ -48,6 +48,23 @@ public final class WorkQueueRules {
         }
     }
 
+    /**
+     * Rejects the removal of a filter that the starter has set to split a listener. A running instance of its release 0.6.0 tries that, and each
+     * job of the other consumers would then be done twice.
+     */
+    public static void checkSplit(
+            ConsumerConfig present, ConsumerConfig config, StreamConfig stream, Collection<ConsumerConfig> others) {
+        rejectIf(
+                stream.retention() == RetentionPolicy.WORK_QUEUE
+                        && config.filters().isEmpty()
+                        && !present.filters().isEmpty()
+                        && config.metadata()
+                                .getOrDefault("spring.dropped_subjects", "")
+                                .endsWith(" >")
+                        && !others.stream().allMatch(WorkQueueRules::isInternal),
+                JetStreamError.CONSUMER_WORK_QUEUE_NOT_UNIQUE);
+    }
+
     private static void checkOverlap(ConsumerConfig config, Collection<ConsumerConfig> others) {
         if (config.filters().isEmpty()) {
             return;

@@ -182,6 +182,29 @@ class OtherReleasesTest {
     }
 
     @Test
+    void shouldNotLetAnOlderStarterTakeBackTheJobsOfAnotherConsumer() throws Exception {
+        fixture.management()
+                .addStream(StreamConfiguration.builder(fixture.streamConfiguration())
+                        .retentionPolicy(RetentionPolicy.WorkQueue)
+                        .build());
+        start(Whole.class, "whole", "").container().stop();
+        NatsListenerContainer second =
+                start(Split.class, "second", "second").registry().getContainer("b");
+        second.start();
+        second.stop();
+        ConsumerConfiguration whole = ConsumerConfiguration.builder(
+                        fixture.consumerInfo().getConsumerConfiguration())
+                .filterSubjects(List.of())
+                .build();
+
+        assertThatThrownBy(() -> fixture.management().updateConsumer(fixture.stream(), whole))
+                .hasMessageContaining("10100");
+
+        fixture.management().deleteConsumer(fixture.stream(), "second");
+        fixture.management().updateConsumer(fixture.stream(), whole);
+    }
+
+    @Test
     void shouldRefuseToStartByHandBesideAListenerWithTheSameConsumer() throws Exception {
         fixture.createStream();
         var listeners = start(Split.class, "second", fixture.consumer()).registry();
