@@ -55,6 +55,7 @@ record RecordedDeployments(RecordedStore store) {
     void write() {
         rollBackASubject();
         rollBackAMethod();
+        askForARelease();
         dropASubject();
         restoreOneOfTwoSubjects();
         askForOneAtATime();
@@ -100,6 +101,28 @@ record RecordedDeployments(RecordedStore store) {
             await().until(() -> old.consumer().getAckFloor().getStreamSequence() == 1
                     && old.consumer().getRedelivered() == 1);
         }
+    }
+
+    /** The refund holds up an order, and the instance has asked whether the release for it runs. */
+    private void askForARelease() {
+        sales("sales.order,sales.refund").close();
+        try (RecordedInstance old = sales("sales.order")) {
+            old.publish("sales.refund", "refund 1");
+            old.publish("sales.order", "order 1");
+            await().until(() -> StarterMetadata.ROLL_CALL.isIn(
+                    old.consumer().getConsumerConfiguration().getMetadata()));
+        }
+    }
+
+    private RecordedInstance sales(String subjects) {
+        return start(
+                "SALES",
+                OneMethod.class,
+                "sales.>",
+                "listener.subjects=" + subjects,
+                "listener.max-ack-pending=1",
+                "nats.jetstream.streams.UNSOLD.subjects=unsold",
+                "listener.dead-letter-subject=unsold");
     }
 
     RecordedInstance mails(@Nullable Class<? extends Receiver> listener, String... more) {

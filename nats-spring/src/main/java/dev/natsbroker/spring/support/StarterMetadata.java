@@ -29,6 +29,9 @@ public enum StarterMetadata {
      */
     METHODS("spring.methods"),
 
+    /** On a consumer: a line for each subject or method whose release is asked whether it runs, after a number, as in {@code 17 orders.paid}. */
+    ROLL_CALL("spring.roll_call"),
+
     /** On a consumer: its proper {@code max_deliver}, while that is -1 for waiting messages. */
     MAX_DELIVER("spring.max_deliver"),
 

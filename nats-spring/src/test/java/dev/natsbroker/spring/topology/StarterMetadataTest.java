@@ -39,6 +39,7 @@ class StarterMetadataTest {
                         "spring.subjects-partly-restored",
                         "spring.dropped_subjects",
                         "spring.methods",
+                        "spring.roll_call",
                         "spring.max_deliver",
                         "spring.max_ack_pending",
                         "spring.one_at_a_time",

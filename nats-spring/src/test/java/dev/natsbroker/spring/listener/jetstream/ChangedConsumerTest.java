@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
@@ -47,6 +48,9 @@ class ChangedConsumerTest {
 
     @RegisterExtension
     final JetStreamFixture fixture = new JetStreamFixture(nats);
+
+    @RegisterExtension
+    final LogCapture log = new LogCapture();
 
     private final ManualScheduler time = new ManualScheduler();
     private final Queue<String> handled = new ConcurrentLinkedQueue<>();
@@ -229,6 +233,55 @@ class ChangedConsumerTest {
         await().until(() -> handled.size() + fixture.deadLetterCount() == 24);
         nats.askUntilAnswered("$BROKER.API.REDRIVE.START.D" + fixture.stream().substring(1), "{}");
         await().until(() -> handled.size() == 24);
+    }
+
+    @Test
+    void shouldMakeNoDeadLetterWhileAnInstanceOfItsReleaseRuns() throws Exception {
+        // given: the other release keeps retrying its message
+        fixture.createStream().createDeadLetterStream();
+        ManualScheduler itsTime = new ManualScheduler();
+        JetStreamListenerContainer next = fixture.container(
+                nats.connectionFactory(itsTime),
+                limitedBy("1", "a", "b"),
+                fixture.settings(),
+                (message, ack) -> ack.nak(Duration.ofMillis(10)));
+        next.start();
+        publish("b", "a");
+        startWithDeadLetters(limitedBy("1", "a"));
+
+        // when a minute passes
+        for (int i = 0; i < 12; i++) {
+            long deliveries = deliveries();
+            time.advance(ConsumerWatch.INTERVAL);
+            await().until(() -> {
+                time.advance(Duration.ofMillis(10));
+                itsTime.advance(Duration.ofMillis(500));
+                return deliveries() > deliveries && !consumer().getMetadata().containsKey("spring.roll_call");
+            });
+            assertThat(fixture.deadLetterCount()).isZero();
+        }
+
+        // then only its end lets the others pass
+        next.stop();
+        passTimeUntil(() -> handled.contains("a") && fixture.deadLetterCount() == 1);
+        assertThat(consumer().getMetadata().get("spring.roll_call")).matches("\\d+ " + fixture.subject("b"));
+    }
+
+    private long deliveries() throws Exception {
+        return fixture.consumerInfo().getDelivered().getConsumerSequence();
+    }
+
+    @Test
+    void shouldNameBothWaysOutAtTheStartOfARollbackWithoutDeadLetters() throws Exception {
+        fixture.createStream();
+        start(limitedBy("key", "a", "b")).stop();
+        assertThat(log.lines()).noneMatch(line -> line.contains("hold up"));
+
+        start(limitedBy("key", "a"));
+
+        assertThat(log.lines())
+                .anySatisfy(line ->
+                        assertThat(line).contains(fixture.subject("b"), "Set a dead letter subject", "overwrite"));
     }
 
     @ParameterizedTest

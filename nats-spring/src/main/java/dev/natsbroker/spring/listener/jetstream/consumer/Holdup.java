@@ -97,6 +97,11 @@ final class Holdup {
         return Duration.ofNanos(known == null ? 0 : known.lastNanos - known.firstNanos);
     }
 
+    /** Early enough for a {@link RollCall} to end within the tolerated time. */
+    boolean isSuspected() {
+        return holdsUpOthers && waited().compareTo(TOLERATED.dividedBy(3)) >= 0;
+    }
+
     boolean holdsUpOthers() {
         return holdsUpOthers;
     }

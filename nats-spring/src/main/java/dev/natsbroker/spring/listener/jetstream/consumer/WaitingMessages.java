@@ -50,6 +50,7 @@ public final class WaitingMessages {
     private final NatsClock clock;
     private final WaitingLimits limits;
     private final Holdup holdup;
+    private final RollCall rollCall;
     private final BooleanSupplier hasDeadLetters;
     private final Map<Long, Held> held = new ConcurrentSkipListMap<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -72,6 +73,7 @@ public final class WaitingMessages {
         this.followDue = clock.deadlineAfter(ConsumerWatch.INTERVAL);
         this.limits = new WaitingLimits(provisioner, clock);
         this.holdup = new Holdup(clock);
+        this.rollCall = new RollCall(provisioner, clock);
         this.hasDeadLetters = hasDeadLetters;
         this.logDue = clock.nanoTime();
     }
@@ -81,6 +83,7 @@ public final class WaitingMessages {
         isOpen = true;
         checkedUpTo = 0;
         SubjectOwners present = note(info);
+        rollCall.answer(info);
         List<String> ofOthers = new ArrayList<>(present.claimed().outside(present.own()));
         ofOthers.addAll(otherMethods);
         if (!ofOthers.isEmpty()
@@ -93,6 +96,7 @@ public final class WaitingMessages {
     /** Called from time to time; blocks. */
     public void follow(ConsumerInfo info) {
         note(info);
+        rollCall.answer(info);
         limits.restoreIfDue(info);
     }
 
@@ -238,12 +242,16 @@ public final class WaitingMessages {
             log.warn("{}", describe(messages.get(0).message.getSubject(), false));
         }
         ConsumerConfiguration consumer = limits.relax(info);
+        if (isOpen && hasDeadLetters.getAsBoolean() && holdup.isSuspected()) {
+            rollCall.ask(info);
+        }
+        boolean mayGiveUp = hasDeadLetters.getAsBoolean() && rollCall.isUnanswered(info);
         boolean areReturned = true;
         for (Held each : messages) {
             Message message = each.message;
             boolean isForOthers = isOpen && ownerOf(message, each.claim) == Owner.OTHER_RELEASE;
             holdup.noteWaiting(message);
-            if (isForOthers && hasDeadLetters.getAsBoolean() && holdup.givesUp(message, info)) {
+            if (isForOthers && mayGiveUp && holdup.givesUp(message, info)) {
                 each.deadLetter.accept(new NatsException(
                         "No running release has a method for this message, which held up later ones; redrive it when one runs",
                         null));
