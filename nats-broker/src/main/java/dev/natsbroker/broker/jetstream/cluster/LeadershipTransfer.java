@@ -207,7 +207,8 @@ public final class LeadershipTransfer {
         endingTerm = meta.term();
         CompletableFuture<?> transfer = new RequestDrain(cluster)
                 .await()
-                .thenCompose(drained -> briefly(meta.lastDecision()))
+                .thenCompose(drained -> cluster.attempts().await(SHORT_TIMEOUT, () -> !queries.holdUpDecisions()))
+                .thenCompose(checked -> briefly(meta.lastDecision()))
                 .thenCompose(decided -> metaMembership.transferLeadership(server, reason))
                 .whenComplete((done, failure) -> endingTerm = failure == null ? endingTerm : null);
         streamOwners.trackTransfer(MetaGroup.ID, transfer);

@@ -82,6 +82,8 @@ public final class StreamQueries {
     private final Groups groups;
     private final Map<StreamKey, String> origins = new HashMap<>();
 
+    private int undecided;
+
     StreamQueries(ClusterContext cluster, StreamOwners streamOwners, Reconciler reconciler, Groups groups) {
         this.cluster = cluster;
         this.catalog = cluster.catalog();
@@ -255,9 +257,20 @@ public final class StreamQueries {
 
     /** Asks the leader of a stream, or its successor if it is changing. */
     private <Q> CompletableFuture<Boolean> askLeader(StreamKey key, Call<Q, Boolean> call, Q question) {
-        return cluster.attempts()
+        return beforeDecision(cluster.attempts()
                 .repeatWhileUnavailable(
-                        CHANGE_TIMEOUT, () -> cluster.askToWrite(leaderOf(catalog.require(key)), call, question));
+                        CHANGE_TIMEOUT, () -> cluster.askToWrite(leaderOf(catalog.require(key)), call, question)));
+    }
+
+    private <T> CompletableFuture<T> beforeDecision(CompletableFuture<T> query) {
+        undecided++;
+        query.whenCompleteAsync((answer, failure) -> undecided--, cluster.control());
+        return query;
+    }
+
+    /** Whether a request waits for a query, after which the meta leader has to decide it. */
+    boolean holdUpDecisions() {
+        return undecided > 0;
     }
 
     /** Runs a check, which throws its rejection, on the lane of a stream. */
@@ -301,8 +314,7 @@ public final class StreamQueries {
     public CompletableFuture<String> originOf(StreamKey key) {
         String own = cluster.name();
         return isSuperCluster()
-                ? cluster.attempts()
-                        .await(ORIGIN_TIMEOUT, () -> origins.containsKey(key))
+                ? beforeDecision(cluster.attempts().await(ORIGIN_TIMEOUT, () -> origins.containsKey(key)))
                         .thenApply(isTold -> Objects.requireNonNullElse(origins.remove(key), own))
                 : CompletableFuture.completedFuture(own);
     }
