@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares what the heap budget counts with the live objects. Too little ends the server, and too much refuses sound clients. */
 @Tag("full")
+@Tag("processes") // its collections take minutes in a JVM that has run the other slow tests
 class HeapEstimatesTest extends RefusalFixture {
     private static final int MANY = 20_000;
     private static final double RATIO_MIN = 0.7;
