@@ -4,9 +4,11 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.LastOfSubjects;
 import dev.natsbroker.broker.jetstream.stream.ReadyFilter;
+import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import java.time.Instant;
 import java.util.Arrays;
 
@@ -96,7 +98,14 @@ final class StartPosition {
 
     private long lastMatching() {
         long last = store.lastSequence();
-        return context.filter().isAll() ? last : store.lastMatching(context.filter(), last);
+        long found = context.filter().isAll() ? last : store.lastMatching(context.filter(), last);
+        StoredMessage message = new StoredMessage();
+        while (context.stream.config().allowMsgSchedules()
+                && store.readSubject(found, message)
+                && DelayedSubjects.contain(message)) {
+            found = store.lastMatching(context.filter(), found - 1);
+        }
+        return found;
     }
 
     static long nanos(Instant time) {

@@ -101,6 +101,21 @@ class DelayedMessagesTest {
     }
 
     @Test
+    void shouldNotBeTheLastMessageForAConsumer() {
+        create("'allow_msg_schedules':true");
+        server.insist("s.a", "last");
+        publish("1m", "X: 1");
+
+        server.insist(
+                "$JS.API.CONSUMER.CREATE.S.C",
+                "{'stream_name':'S','config':{'durable_name':'C','deliver_policy':'last'}}");
+
+        assertThat(server.insist("$JS.API.CONSUMER.MSG.NEXT.S.C", "{'batch':1,'no_wait':true}", answer -> true)
+                        .payload())
+                .isEqualTo("last");
+    }
+
+    @Test
     void shouldBeCancelledByItsSequence() {
         create("'allow_msg_schedules':true");
         assertThat(publish("1m", "X: 1")).contains("\"seq\":1");
