@@ -18,7 +18,11 @@ interface ChangeLog {
      */
     record Inspection(
             @Nullable Long retainedBytes, @Nullable String problem, Map<String, ?> tables) {
-        static final Inspection NONE = new Inspection(null, null, Map.of());
+        static final Inspection NONE = new Inspection(null, null);
+
+        public Inspection(@Nullable Long retainedBytes, @Nullable String problem) {
+            this(retainedBytes, problem, Map.of());
+        }
     }
 
     /** What no two sources may share. */
