@@ -1,5 +1,9 @@
 package dev.natsbroker.spring.transaction;
 
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Objects;
+import java.util.Set;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,19 +12,23 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /**
- * The transactions that have ended since a moment on threads without a {@link TransactionWatch}. They may belong to any request, so a rollback counts
- * for a call only with evidence, and their commits are an upper bound of its own. Thread-safe.
+ * The transactions that have ended since a moment on threads without a {@link TransactionWatch}. They may belong to any request, so they count
+ * for a call only with evidence: they ran in one of its <i>tasks</i>. A task is named by the method that has the outermost lambda of the thread. Thread-safe.
  *
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
 public final class OtherThreads {
-    private static final AtomicLong COMMITS = new AtomicLong();
+    private static final int CAUSES_MAX = 32;
+private static final AtomicLong COMMITS = new AtomicLong();
     private static final AtomicLong ROLLBACKS = new AtomicLong();
     private static final AtomicLong REACTIVE_ROLLBACKS = new AtomicLong();
 
-    /** The number of the last rollback in a task, by the method that has that task as a lambda. */
-    private static final Map<String, Long> ROLLBACKS_OF_TASKS = new ConcurrentHashMap<>();
+    /** Reading a thread's stack takes time, which is spent only while there is one of these. */
+private static final Set<OtherThreads> FOLLOWING_TASKS = ConcurrentHashMap.newKeySet();
+
+private final Set<String> rolledBackTasks = ConcurrentHashMap.newKeySet();
+private final Map<String, Long> commitsOfTasks = new ConcurrentHashMap<>();
 
     private final long commitsBefore = COMMITS.get();
     private final long rollbacksBefore = ROLLBACKS.get();
@@ -32,23 +40,32 @@ public final class OtherThreads {
         return new OtherThreads();
     }
 
-    static void note(boolean committed) {
-        long number = (committed ? COMMITS : ROLLBACKS).incrementAndGet();
-        if (!committed) {
-            StackWalker.getInstance()
-                    .walk(frames -> frames.filter(frame -> frame.getMethodName().startsWith("lambda$"))
-                            .reduce((inner, outer) -> outer))
-                    .ifPresent(task -> ROLLBACKS_OF_TASKS.put(
-                            task.getClassName() + '.' + task.getMethodName().split("\\$", -1)[1], number));
-        }
-    }
+    void followTasks() { FOLLOWING_TASKS.add(this); }
+
+void stopFollowingTasks() { FOLLOWING_TASKS.remove(this); }
+
+static void note(boolean committed) {
+(committed ? COMMITS : ROLLBACKS).incrementAndGet();
+if (FOLLOWING_TASKS.isEmpty()) {
+return;
+}
+String task = taskOf(Thread.currentThread().getStackTrace()).orElse("");
+for (OtherThreads each : FOLLOWING_TASKS) {
+if (committed) {
+each.commitsOfTasks.merge(task, 1L, Long::sum);
+} else {
+each.rolledBackTasks.add(task);
+}
+}
+}
 
     /** On any thread, since Spring does not tell whose a reactive transaction is. */
     static void noteReactiveRollback() {
         REACTIVE_ROLLBACKS.incrementAndGet();
     }
 
-    long commits() {
+    /** An upper bound of those of a call. */
+long commits() {
         return COMMITS.get() - commitsBefore;
     }
 
@@ -60,29 +77,39 @@ public final class OtherThreads {
         return REACTIVE_ROLLBACKS.get() != reactiveRollbacksBefore;
     }
 
-    /** Whether the method that has thrown {@code exception} has begun a task that rolled back, or a cause was thrown in a transaction. */
-    boolean haveRolledBackFor(Throwable exception, Collection<Throwable> causes) {
-        return haveRolledBack()
-                && (Stream.of(exception.getStackTrace())
-                                .takeWhile(OtherThreads::isOfApplication)
-                                .anyMatch(this::hasTaskThatRolledBack)
-                        || causes.stream().anyMatch(OtherThreads::comesFromTransaction));
-    }
+    /** The tasks that the method which has thrown {@code exception} may have begun, and those in whose transaction a cause was thrown. */
+static Set<String> tasksOf(Throwable exception, Collection<Throwable> causes) {
+Set<String> tasks = new HashSet<>();
+Stream.of(exception.getStackTrace()).takeWhile(OtherThreads::isOfApplication).forEach(frame -> tasks.add(frame.getClassName() + '.' + frame.getMethodName()));
+causes.stream().flatMap(cause -> Stream.iterate(cause, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX))
+.forEach(cause -> taskOf(cause.getStackTrace()).ifPresent(tasks::add));
+return tasks;
+}
+
+boolean haveRolledBack(Set<String> tasks) {
+return tasks.stream().anyMatch(rolledBackTasks::contains);
+}
+
+long commitsOf(Set<String> tasks) {
+return tasks.stream().mapToLong(task -> commitsOfTasks.getOrDefault(task, 0L)).sum();
+}
 
     /** The frames from the reflective call of the method on are the same for other requests. */
     private static boolean isOfApplication(StackTraceElement frame) {
         return !"java.base".equals(frame.getModuleName());
     }
 
-    private boolean hasTaskThatRolledBack(StackTraceElement method) {
-        return ROLLBACKS_OF_TASKS.getOrDefault(method.getClassName() + '.' + method.getMethodName(), 0L)
-                > rollbacksBefore;
-    }
-
-    private static boolean comesFromTransaction(Throwable failure) {
-        return DatabaseFailures.anyCause(
-                failure,
-                cause -> Stream.of(cause.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().startsWith("org.springframework.transaction.")));
-    }
+    /** The task around a transaction, which is the empty text if no lambda names it; none outside of a transaction. */
+private static Optional<String> taskOf(StackTraceElement[] stack) {
+String task = "";
+for (int i = stack.length - 1; i >= 0; i--) {
+if (stack[i].getClassName().startsWith("org.springframework.transaction.")) {
+return Optional.of(task);
+}
+if (task.isEmpty() && stack[i].getMethodName().startsWith("lambda$")) {
+task = stack[i].getClassName() + '.' + stack[i].getMethodName().split("\\$", -1)[1];
+}
+}
+return Optional.empty();
+}
 }

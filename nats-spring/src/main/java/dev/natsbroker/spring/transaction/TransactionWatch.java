@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,7 +52,14 @@ public final class TransactionWatch implements AutoCloseable {
         return watch;
     }
 
-    /** Tells the calling thread's watch that the work goes on in other threads. */
+    /** Also watches the tasks that the calling thread gives to others, which {@link #contradicts} needs. */
+public static TransactionWatch openWithTasks() {
+TransactionWatch watch = open();
+watch.elsewhere.followTasks();
+return watch;
+}
+
+/** Tells the calling thread's watch that the work goes on in other threads. */
     public static void noteAsynchronous() {
         TransactionWatch watch = CURRENT.get();
         if (watch != null) {
@@ -96,10 +104,11 @@ public final class TransactionWatch implements AutoCloseable {
         if (isAsynchronous && sinceThrown.haveRolledBackReactively()) {
             return true; // the exception has passed through that transaction
         }
-        boolean hadRollback = hasRolledBack
-                || (isAsynchronous && elsewhere.haveRolledBackReactively())
-                || elsewhere.haveRolledBackFor(exception, causes);
-        return hadRollback && commits + elsewhere.commits() < done;
+        if (hasRolledBack || (isAsynchronous && elsewhere.haveRolledBackReactively())) {
+return commits + elsewhere.commits() < done;
+}
+Set<String> tasks = OtherThreads.tasksOf(exception, causes);
+return elsewhere.haveRolledBack(tasks) && commits + elsewhere.commitsOf(tasks) < done;
     }
 
     private void count(boolean committed, boolean isNested) {
@@ -115,6 +124,7 @@ public final class TransactionWatch implements AutoCloseable {
     @Override
     public void close() {
         CURRENT.set(outer);
+elsewhere.stopFollowingTasks();
     }
 
     private static final class Reports implements TransactionExecutionListener {

@@ -337,7 +337,19 @@ class RolledBackBatchTest extends ListenerFixture {
         }
     }
 
-    static class RollsBackToASavepoint extends Batches {
+    static class JoinsAnotherThreadBesideOtherRequests extends JoinsAnotherThread {
+@Override
+void on(List<String> names) {
+names.forEach(name -> letAnotherRequestCommit());
+super.on(names);
+}
+
+private void letAnotherRequestCommit() {
+CompletableFuture.runAsync(() -> template.executeWithoutResult(status -> jdbc.execute("SELECT 1"))).join();
+}
+}
+
+static class RollsBackToASavepoint extends Batches {
         @JetStreamListener(
                 stream = "IN",
                 consumer = "c",
@@ -488,7 +500,7 @@ class RolledBackBatchTest extends ListenerFixture {
                 CommitsBefore.class,
                 CommitsAfter.class,
                 CommitsBeforeAndNamesNothing.class,
-                JoinsAnotherThread.class,
+                JoinsAnotherThread.class, JoinsAnotherThreadBesideOtherRequests.class,
                 RollsBackToASavepoint.class,
                 CommitsInSpiteOfNames.class,
                 CommitsInSpiteOfNamesWithInbox.class,

@@ -89,7 +89,7 @@ final class BatchRun {
     }
 
     private void call(List<Integer> part, ListenerDelivery.Batch some) {
-        TransactionWatch transactions = TransactionWatch.open();
+        TransactionWatch transactions = TransactionWatch.openWithTasks();
         try (transactions) {
             SchemaWait.run(
                     () -> callOnce(some), () -> some.deliveries().stream().anyMatch(mayWaitForSchema));
