@@ -1,9 +1,12 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringTokenizer;
@@ -59,13 +62,34 @@ final class CronExpression {
     /** The first whole second after {@code after} that matches in {@code zone}, or null if there is none. */
     @Nullable
     Instant next(Instant after, ZoneId zone) {
-        ZonedDateTime at = after.atZone(zone).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-        int lastYear = at.getYear() + YEARS_MAX;
+        if (second.values == 0 || minute.values == 0 || hour.values == 0) {
+            return null; // a list such as "," would be compared with every second of those years
+        }
+        ZoneRules rules = zone.getRules();
+        int lastYear = after.atZone(zone).getYear() + YEARS_MAX;
+        Instant from = after.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        // Local time only runs forward between two changes of the offset, so each such period is searched by itself.
+        while (true) {
+            ZoneOffset offset = rules.getOffset(from);
+            LocalDateTime match = firstMatch(LocalDateTime.ofInstant(from, offset), lastYear);
+            if (match == null) {
+                return null;
+            }
+            ZoneOffsetTransition change = rules.nextTransition(from);
+            if (change == null || match.isBefore(change.getDateTimeBefore())) {
+                return match.toInstant(offset);
+            }
+            from = change.getInstant();
+        }
+    }
+
+    private @Nullable LocalDateTime firstMatch(LocalDateTime from, int lastYear) {
+        LocalDateTime at = from;
         while (at.getYear() <= lastYear) {
             if (!month.has(at.getMonthValue())) {
-                at = at.toLocalDate().withDayOfMonth(1).plusMonths(1).atStartOfDay(zone);
+                at = at.toLocalDate().withDayOfMonth(1).plusMonths(1).atStartOfDay();
             } else if (!isDay(at)) {
-                at = at.toLocalDate().plusDays(1).atStartOfDay(zone);
+                at = at.toLocalDate().plusDays(1).atStartOfDay();
             } else if (!hour.has(at.getHour())) {
                 at = at.truncatedTo(ChronoUnit.HOURS).plusHours(1);
             } else if (!minute.has(at.getMinute())) {
@@ -73,13 +97,13 @@ final class CronExpression {
             } else if (!second.has(at.getSecond())) {
                 at = at.plusSeconds(1);
             } else {
-                return at.toInstant();
+                return at;
             }
         }
         return null;
     }
 
-    private boolean isDay(ZonedDateTime at) {
+    private boolean isDay(LocalDateTime at) {
         boolean byMonth = dayOfMonth.has(at.getDayOfMonth());
         boolean byWeek = dayOfWeek.has(at.getDayOfWeek().getValue() % 7);
         return dayOfMonth.any || dayOfWeek.any ? byMonth && byWeek : byMonth || byWeek;

@@ -3,10 +3,13 @@ package dev.natsbroker.broker.jetstream.stream.schedule;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +63,46 @@ class CronExpressionTest {
 
         assertThat(cron.next(Instant.parse("2026-11-25T12:00:00Z"), ZoneOffset.UTC))
                 .isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {", * * * * *", "* , * * * *", "* * , * * *", "* * * , * *", "* * * * , *"})
+    void shouldNeverComeTrueWithAnEmptyList(String pattern) {
+        assertThat(requireNonNull(CronExpression.parse(pattern)).next(Instant.EPOCH, ZoneOffset.UTC))
+                .isNull();
+    }
+
+    /** These change their clocks by half an hour, at a quarter to the hour, by two hours, and at midnight. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Europe/Berlin",
+                "Australia/Lord_Howe",
+                "Pacific/Chatham",
+                "Antarctica/Troll",
+                "America/Havana",
+                "America/Santiago"
+            })
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldFireWhenAClockOfTheZoneNextShowsTheTime(ZoneId zone) {
+        Instant change = Instant.parse("2024-01-01T00:00:00Z");
+        for (int i = 0; i < 2; i++) {
+            change = zone.getRules().nextTransition(change).getInstant();
+            Instant after = change.minus(Duration.ofHours(3));
+            for (int minutes = 0; minutes < 24 * 60; minutes += 10) {
+                LocalTime time = LocalTime.MIDNIGHT.plusMinutes(minutes);
+                Instant shown = after;
+                do {
+                    shown = shown.plus(Duration.ofMinutes(5));
+                } while (!LocalTime.ofInstant(shown, zone).equals(time));
+
+                CronExpression cron =
+                        requireNonNull(CronExpression.parse("0 " + time.getMinute() + " " + time.getHour() + " * * *"));
+                assertThat(cron.next(after, zone))
+                        .as("%s after %s", time, after)
+                        .isEqualTo(shown);
+            }
+        }
     }
 
     @Test
