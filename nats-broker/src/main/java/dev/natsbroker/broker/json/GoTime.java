@@ -12,6 +12,9 @@ public final class GoTime {
     /** Go's zero time, 0001-01-01T00:00:00Z: "not set" wherever a time is always shown. */
     public static final Instant ZERO = LocalDate.of(1, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
 
+    private static final Instant FIRST = LocalDate.of(0, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
+    private static final Instant LAST =
+            LocalDate.of(9999, 12, 31).atTime(LocalTime.MAX).toInstant(ZoneOffset.UTC);
     private static final String EXAMPLE = "2026-01-31T23:59:00Z";
     private static final int NANO_DIGITS = 9;
     private static final int HOUR_MAX = 23;
@@ -30,16 +33,21 @@ public final class GoTime {
     }
 
     /**
-     * Parses a timestamp.
+     * Parses a timestamp. One that its offset moves out of the years 0 to 9999 becomes the nearest within them: times are stored in UTC,
+     * and RFC 3339 has no other years.
      *
      * @throws GoJsonException if it is invalid
      */
     public static Instant parse(String text) {
-        return new GoTime(text).parse();
+        Instant time = new GoTime(text).parse();
+        if (time.isBefore(FIRST)) {
+            return FIRST;
+        }
+        return time.isAfter(LAST) ? LAST : time;
     }
 
     private Instant parse() {
-        int year = digits(4);
+        int year = year();
         expect('-');
         int month = digits(2);
         inRange(month >= 1 && month <= 12, "month");
@@ -63,6 +71,14 @@ public final class GoTime {
                 .atDate(date(year, month, day))
                 .toInstant(ZoneOffset.UTC)
                 .minusSeconds(offsetSeconds);
+    }
+
+    /** Releases up to 0.6.0 have stored the two years with a sign. */
+    private int year() {
+        if (text.startsWith("+10000") || text.startsWith("-0001")) {
+            return text.charAt(at++) == '+' ? digits(5) : -digits(4);
+        }
+        return digits(4);
     }
 
     /** Go also accepts a one-digit hour. */

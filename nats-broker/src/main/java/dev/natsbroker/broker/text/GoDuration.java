@@ -46,6 +46,9 @@ public final class GoDuration {
         if (nanos == 0) {
             return "0s";
         }
+        if (nanos == Long.MIN_VALUE) {
+            return "-2562047h47m16.854775808s"; // it cannot be negated
+        }
         if (nanos < 0) {
             return "-" + text(-nanos);
         }

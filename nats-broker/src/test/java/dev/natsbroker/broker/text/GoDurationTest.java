@@ -29,7 +29,8 @@ class GoDurationTest {
         "1500000000, 1.5s",
         "90000000000, 1m30s",
         "7200000000000, 2h0m0s",
-        "-1000000, -1ms"
+        "-1000000, -1ms",
+        "-9223372036854775808, -2562047h47m16.854775808s"
     })
     void shouldWriteDurationsAsGoDoes(long nanos, String text) {
         assertThat(GoDuration.text(nanos)).isEqualTo(text);
