@@ -1,10 +1,12 @@
 package dev.natsbroker.broker.jwt;
 
+import dev.natsbroker.broker.auth.LimitedBody;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -64,8 +66,9 @@ final class AccountUrl implements AccountSource {
     }
 
     private CompletableFuture<HttpResponse<String>> get(URI uri) {
-        CompletableFuture<HttpResponse<String>> exchange =
-                client.sendAsync(HttpRequest.newBuilder(uri).build(), answer -> new LimitedText());
+        CompletableFuture<HttpResponse<String>> exchange = client.sendAsync(
+                HttpRequest.newBuilder(uri).build(),
+                answer -> new LimitedBody<>(HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8)));
         // The request's own timeout covers only the headers. Canceling the exchange also closes its connection.
         CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .execute(() -> exchange.cancel(true));

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.auth.LimitedBody;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +30,7 @@ final class OcspClient {
                 .header("Content-Type", "application/ocsp-request")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(about.request()))
                 .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+        return http.sendAsync(request, answer -> new LimitedBody<>(HttpResponse.BodySubscribers.ofByteArray()))
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenApplyAsync(response -> {
                     if (response.statusCode() != OK) {

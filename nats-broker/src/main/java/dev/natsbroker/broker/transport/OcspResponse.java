@@ -10,7 +10,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.TrustAnchor;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -54,15 +53,15 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
      * @throws GeneralSecurityException if it is not a trustworthy response for {@code link}
      */
     static OcspResponse read(byte[] bytes, IssuedCertificate link, Instant now) throws GeneralSecurityException {
-        Status status = authenticStatus(bytes, link, now);
         try {
+            Status status = authenticStatus(bytes, link, now);
             List<Der> single = answerAbout(link.certificate().getSerialNumber(), bytes);
             Der end = single.size() > UNTIL ? single.get(UNTIL) : null;
             return new OcspResponse(
                     status,
                     time(single.get(FROM)),
                     end == null || end.tag() != CONTEXT_0 ? null : time(Der.parse(end.content())));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+        } catch (RuntimeException e) { // the JDK's parser throws these too, before it has checked the signature
             throw new GeneralSecurityException("the response is malformed: " + e.getMessage(), e);
         }
     }

@@ -88,6 +88,8 @@ class RevokedClientsTest {
                 "true | FORGED | false",
                 "true | OUT_OF_DATE | false",
                 "true | NONE | false",
+                "true | MALFORMED | false",
+                "true | TOO_LONG | false",
                 "false | REVOKED | true",
                 "{ unknown_is_good: true } | REVOKED | true",
                 "{ verify: true, unknown_is_good: true } | UNKNOWN | true",
@@ -96,6 +98,8 @@ class RevokedClientsTest {
                 "{ verify: true, allow_when_ca_unreachable: true } | NONE | true",
                 "{ verify: true, allow_when_ca_unreachable: true } | REVOKED | false",
                 "{ verify: true, allow_when_ca_unreachable: true } | FORGED | false",
+                "{ verify: true, allow_when_ca_unreachable: true } | TOO_LONG | true",
+                "{ verify: true, warn_only: true } | MALFORMED | true",
                 "{ verify: true, warn_only: true } | REVOKED | true",
                 "{ verify: true, warn_only: true } | FORGED | true",
                 "{ verify: true, warn_only: true } | NONE | true"

@@ -43,6 +43,10 @@ public final class TestAuthority implements AutoCloseable {
         /** Signed by somebody else. */
         FORGED,
         OUT_OF_DATE,
+        /** The responder's name is none. */
+        MALFORMED,
+        /** Two megabytes. */
+        TOO_LONG,
         /** An error of HTTP. */
         NONE
     }
@@ -228,7 +232,9 @@ public final class TestAuthority implements AutoCloseable {
         if (answer == Answer.NONE) {
             exchange.sendResponseHeaders(500, -1);
         } else {
-            byte[] response = response(question).encode();
+            byte[] response = answer == Answer.TOO_LONG
+                    ? new byte[2 << 20]
+                    : response(question).encode();
             exchange.getResponseHeaders().add("Content-Type", "application/ocsp-response");
             exchange.sendResponseHeaders(200, response.length);
             exchange.getResponseBody().write(response);
@@ -254,7 +260,7 @@ public final class TestAuthority implements AutoCloseable {
         };
         String end = answer == Answer.OUT_OF_DATE ? "20250201000000Z" : END;
         Der data = sequence(
-                Der.of(0xA1, List.of(Der.parse(NAME.getEncoded()))),
+                Der.of(0xA1, List.of(answer == Answer.MALFORMED ? sequence(status) : Der.parse(NAME.getEncoded()))),
                 time(START),
                 sequence(sequence(certificateId, status, time(START), Der.of(0xA0, List.of(time(end))))));
         Der basic = signed(data, (answer == Answer.FORGED ? strangersKeys : keys).getPrivate());

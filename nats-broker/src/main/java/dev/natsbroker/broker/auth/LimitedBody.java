@@ -1,32 +1,35 @@
-package dev.natsbroker.broker.jwt;
+package dev.natsbroker.broker.auth;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Collects an HTTP response body as a string, unless it is too long for an account JWT. Called by one thread at a time. */
-final class LimitedText implements HttpResponse.BodySubscriber<String> {
-    static final int BYTES_MAX = 1 << 20;
+/** Collects an HTTP response body, unless it is too long for an account JWT or an OCSP response. Called by one thread at a time. */
+public final class LimitedBody<T> implements HttpResponse.BodySubscriber<T> {
 
-    private final HttpResponse.BodySubscriber<String> text =
-            HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8);
+    private static final int BYTES_MAX = 1 << 20;
+
+    private final HttpResponse.BodySubscriber<T> body;
     private Flow.@Nullable Subscription subscription;
     private long length;
 
+    public LimitedBody(HttpResponse.BodySubscriber<T> body) {
+        this.body = body;
+    }
+
     @Override
-    public CompletionStage<String> getBody() {
-        return text.getBody();
+    public CompletionStage<T> getBody() {
+        return body.getBody();
     }
 
     @Override
     public void onSubscribe(Flow.Subscription newSubscription) {
         subscription = newSubscription;
-        text.onSubscribe(newSubscription);
+        body.onSubscribe(newSubscription);
     }
 
     @Override
@@ -35,20 +38,20 @@ final class LimitedText implements HttpResponse.BodySubscriber<String> {
             length += buffer.remaining();
         }
         if (length <= BYTES_MAX) {
-            text.onNext(buffers);
+            body.onNext(buffers);
         } else if (subscription != null) {
             subscription.cancel();
-            text.onError(new IOException("the response is longer than " + BYTES_MAX + " bytes"));
+            body.onError(new IOException("the response is longer than " + BYTES_MAX + " bytes"));
         }
     }
 
     @Override
     public void onError(Throwable failure) {
-        text.onError(failure);
+        body.onError(failure);
     }
 
     @Override
     public void onComplete() {
-        text.onComplete();
+        body.onComplete();
     }
 }
