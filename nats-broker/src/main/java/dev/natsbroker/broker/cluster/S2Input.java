@@ -98,13 +98,14 @@ final class S2Input extends ChannelDuplexHandler {
             } while (isLoggedIn.getAsBoolean()
                     && hasChunk()
                     && plain.readableBytes() + nextSize() <= LoopContext.READ_SIZE);
-            int size = plain.readableBytes();
-            if (size > 0) {
-                channel.fireChannelRead(plain.retain());
-            }
-            return size;
+            return plain.readableBytes();
         } finally {
-            plain.release();
+            // The chunks before a corrupt one count, also if they came in the same read.
+            if (plain.isReadable()) {
+                channel.fireChannelRead(plain);
+            } else {
+                plain.release();
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilte
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionUtil;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketServerExtension;
 import io.netty.handler.codec.http.websocketx.extensions.compression.PerMessageDeflateServerExtensionHandshaker;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +56,7 @@ final class Compression {
      */
     static @Nullable Compression of(HttpHeaders request, int inflatedMax) {
         String offers = String.join(",", request.getAll(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS));
-        boolean offered = !offers.isBlank()
-                && WebSocketExtensionUtil.extractExtensions(offers).stream()
-                        .anyMatch(offer -> offer.name().equalsIgnoreCase(EXTENSION)
-                                && !offer.parameters().containsKey(SERVER_WINDOW));
-        if (!offered) {
+        if (Stream.of(offers.split(",")).noneMatch(Compression::isAcceptable)) {
             return null;
         }
         WebSocketServerExtension extension = new PerMessageDeflateServerExtensionHandshaker(
@@ -74,6 +71,11 @@ final class Compression {
                         inflatedMax)
                 .handshakeExtension(AGREEMENT);
         return extension == null ? null : new Compression(extension);
+    }
+
+    /** Netty's parser of offers fails on one without a name. */
+    private static boolean isAcceptable(String offer) {
+        return offer.split(";", 2)[0].strip().equalsIgnoreCase(EXTENSION) && !offer.contains(SERVER_WINDOW);
     }
 
     /** Adds the compression handlers to the pipeline. */

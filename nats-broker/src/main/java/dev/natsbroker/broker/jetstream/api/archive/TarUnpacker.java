@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -115,11 +116,20 @@ public final class TarUnpacker {
         require(
                 text(156, 1).matches("0?") && STREAM_FILE.matcher(name).matches(),
                 "the archive has the entry " + GoQuote.quote(name) + ", which is no file of a stream");
-        Path path = directory.resolve(name);
+        Path path = resolve(name);
         require(!disk.exists(path), "the archive has the entry " + GoQuote.quote(name) + " twice");
         disk.createDirectories(Objects.requireNonNull(path.getParent()));
         disk.open(path).close();
         return path;
+    }
+
+    private Path resolve(String name) {
+        try {
+            return directory.resolve(name);
+        } catch (InvalidPathException e) {
+            throw new ArchiveException("the archive has the entry " + GoQuote.quote(name)
+                    + ", which cannot be a file name here: restore it on a server on Linux with a UTF-8 locale");
+        }
     }
 
     private String text(int offset, int length) {
