@@ -101,6 +101,8 @@
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.52.0</errorprone.version>
     <helm-java.version>0.0.21</helm-java.version>
+    <!-- Only .ci/fuzz fetches it. -->
+    <jazzer.version>0.30.0</jazzer.version>
     <jsr305.version>3.0.2</jsr305.version>
     <jmh.version>1.37</jmh.version>
     <!-- The version of the Boot BOM, which does not manage the compiler's plugin. -->

@@ -97,11 +97,15 @@ class AcceptedKeysTest {
     }
 
     private static LoadedConfig load(String text) {
+        return LOADER.loadText(fileOf(text), BrokerOptions.defaults());
+    }
+
+    static String fileOf(String text) {
         String filled = text;
         for (Map.Entry<String, String> key : KEYS.entrySet()) {
             filled = filled.replace(key.getKey(), key.getValue());
         }
-        return LOADER.loadText(filled.replace(';', '\n'), BrokerOptions.defaults());
+        return filled.replace(';', '\n');
     }
 
     /** Null if the file is not complete without the key, which is an effect too. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 class ConfigLoaderFuzzTest {
     private static final int ITERATIONS = 5_000;
-    private static final String GOOD = """
+    static final String GOOD = """
             host: 127.0.0.1, port: 4223, server_name: x, http: 8222, client_advertise: "h:1"
             ping_interval: "30s", write_deadline: 10, lame_duck_duration: "40s", max_payload: 1MB
             accounts {
