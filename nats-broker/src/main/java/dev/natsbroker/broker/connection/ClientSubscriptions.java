@@ -74,8 +74,8 @@ final class ClientSubscriptions {
             connection.reject(
                     ControlLines.tooManyTokens(quoted),
                     Level.ERROR,
-                    RefusalCause.INVALID_SUBJECT.of(
-                            "Permissions Violation for Subscription to " + quoted + ", too many tokens"));
+                    RefusalCause.INVALID_SUBJECT.of("Permissions Violation for Subscription to "
+                            + Secrets.redactTraffic(quoted) + ", too many tokens"));
         } else if (!login.mayHaveSubscriptions(count + 1)) {
             connection.fail(ProtocolError.MAX_SUBSCRIPTIONS);
         } else if (OwnedInboxes.isProof(subject)) {
@@ -102,8 +102,8 @@ final class ClientSubscriptions {
     private void denySubscription(byte[] subject, byte @Nullable [] queue, byte[] sid) {
         String quoted = Subjects.quote(subject);
         String quotedQueue = queue == null ? "" : Subjects.quote(queue);
-        String text = "Subscription Violation - Subject " + quoted + (queue == null ? "" : ", Queue: " + quotedQueue)
-                + ", SID " + text(sid);
+        String text = "Subscription Violation - Subject " + Secrets.redactTraffic(quoted)
+                + (queue == null ? "" : ", Queue: " + quotedQueue) + ", SID " + text(sid);
         connection.reject(
                 ControlLines.subscribeDenied(quoted, quotedQueue),
                 Level.ERROR,

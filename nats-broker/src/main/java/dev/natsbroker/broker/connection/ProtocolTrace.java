@@ -149,7 +149,8 @@ final class ProtocolTrace {
         if (settings.traceHeaders()) {
             length = withHeaders ? message.headersLength() - HEADERS_END : 0;
         }
-        if (length <= 0) {
+        // What replicas exchange includes the secrets of streams.
+        if (length <= 0 || ReservedSubjects.isOfReplicas(message)) {
             return;
         }
         int max = settings.maxTracedBytes();
@@ -168,6 +169,6 @@ final class ProtocolTrace {
     }
 
     private void write(String text) {
-        clients.log().trace(connection.label() + text);
+        clients.log().trace(connection.label() + Secrets.redactTraffic(text));
     }
 }

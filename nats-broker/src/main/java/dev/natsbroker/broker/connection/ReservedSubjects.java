@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -34,6 +35,10 @@ final class ReservedSubjects {
                 || (length > JETSTREAM_ACK.length && startsWith(bytes, offset, length, JETSTREAM_ACK))
                 || startsWith(bytes, offset, length, REPLICATION)
                 || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
+    }
+
+    static boolean isOfReplicas(Message message) {
+        return startsWith(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), REPLICATION);
     }
 
     static boolean startsWith(byte[] bytes, int offset, int length, byte[] prefix) {

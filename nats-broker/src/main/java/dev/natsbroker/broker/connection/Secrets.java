@@ -3,17 +3,27 @@ package dev.natsbroker.broker.connection;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Redacts the secrets in CONNECT options before they are logged. Matches field names case-insensitively, as the parser does, and tolerates
- * truncated JSON. A JWT counts as a secret, because a bearer token alone authenticates.
- */
-final class Secrets {
+/** Redacts secrets before they are logged. A JWT counts as one, because a bearer token alone authenticates, and an auth callout's has the password. */
+public final class Secrets {
     private static final Pattern VALUE_OF_SECRET = Pattern.compile(
             "\"(?:pass\\w*|auth_token\\w*|sig|proxy_sig|nkey|jwt)\"\\s*:\\s*\"", Pattern.CASE_INSENSITIVE);
 
+    /** Each alternative has one group, for the text before the secret. A payload is quoted, and may be cut off anywhere. */
+    private static final Pattern IN_TRAFFIC = Pattern.compile(String.join(
+            "|",
+            "(\\$PROOF)\\S{32}",
+            "(\\\\\"producer\\\\\":\\{\\\\\"key\\\\\":\\\\\")\\p{XDigit}+",
+            "(eyJ[\\w-]{8,512}+\\.)eyJ[\\w-]*+(?:\\.[\\w-]+)?",
+            "(\\\\n(?i:(?:proxy-)?authorization): *+)[^\\\\\"]+"));
+
     private Secrets() {}
 
-    /** The text with {@code [REDACTED]} instead of the secrets. */
+    /** A line about a subject or a message, without the secrets and keys of producers, JWTs, and the values of {@code Authorization} headers. */
+    public static String redactTraffic(String line) {
+        return IN_TRAFFIC.matcher(line).replaceAll("$1$2$3$4[REDACTED]");
+    }
+
+    /** CONNECT options without their secrets. Matches field names case-insensitively, as the parser does, and tolerates truncated JSON. */
     static String redact(String json) {
         Matcher matcher = VALUE_OF_SECRET.matcher(json);
         StringBuilder text = new StringBuilder(json.length());

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.mqtt;
 
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSettings;
+import dev.natsbroker.broker.connection.Secrets;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.packet.PacketCodec;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
@@ -169,7 +170,7 @@ final class PacketTrace {
             boolean isCut = max > 0 && payload.length > max;
             String quoted = Subjects.quote(payload, 0, isCut ? max : payload.length);
             String shown = isCut ? quoted.substring(0, quoted.length() - 1) + "...\"" : quoted;
-            log.trace(connection.label() + direction + "MSG_PAYLOAD: [" + shown + ']');
+            log.trace(connection.label() + direction + "MSG_PAYLOAD: [" + Secrets.redactTraffic(shown) + ']');
         }
     }
 

@@ -87,6 +87,30 @@ class ProtocolTraceTest {
     }
 
     @Test
+    void shouldHideTheSecretsInSubjectsAndMessages() {
+        start(
+                "trace: true",
+                "no_auth_user: u",
+                "authorization { users: [{user: u, password: p, permissions: {subscribe: \"in.>\"}}] }");
+        String secret = "c0ffee00".repeat(4);
+        String ack = "{\"seq\":1,\"producer\":{\"key\":\"" + secret + "\",\"subjects\":[]}}";
+        String jwt = "eyJ0eXAiOiJKV1QifQ.eyJ" + secret + '.' + secret;
+        String headers = lines("NATS/1.0", "Authorization: Bearer " + secret, "Other: shown", "");
+
+        session(lines(
+                        "CONNECT {\"headers\":true}",
+                        "SUB in.$PROOF" + secret + " 1",
+                        "SUB out.$PROOF" + secret + " 2",
+                        "SUB in.a 3")
+                + lines("PUB in.a " + ack.length(), ack, "PUB in.a " + jwt.length(), jwt)
+                + lines("HPUB in.a " + headers.length() + ' ' + headers.length(), headers));
+
+        assertThat(String.join("\n", log.lines()))
+                .doesNotContain("c0ffee")
+                .contains("[SUB in.$PROOF[REDACTED] 1]", "Subscription Violation", "subjects", "Other: shown");
+    }
+
+    @Test
     void shouldTraceHeadersAsEachReceiverGetsThem() {
         start("debug: true", "trace: true");
         String quiet = "CONNECT {\"verbose\":false,\"headers\":false}";
