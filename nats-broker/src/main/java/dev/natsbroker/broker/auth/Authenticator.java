@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.auth;
 
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the credentials on one port to a user: from the configuration, by an auth callout, or from a JWT. Used only by
@@ -24,5 +25,10 @@ public interface Authenticator {
     /** Whether a user that was admitted to the account at that time is known to be removed or revoked. Only a callout knows that of its users. */
     default boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
         return false;
+    }
+
+    /** The present permissions of a user that need not be connected; null if it is unrestricted, or only its login would tell. */
+    default @Nullable Permissions permissionsOf(String account, String verifiedName) {
+        return null;
     }
 }

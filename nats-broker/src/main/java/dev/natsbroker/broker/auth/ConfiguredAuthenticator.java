@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.auth;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates by the policy of a port: NKeys, users with passwords or certificates, one token, or one user. Immutable.
@@ -51,14 +53,26 @@ public final class ConfiguredAuthenticator implements Authenticator {
 
     @Override
     public boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
+        return find(account, verifiedName).isEmpty();
+    }
+
+    @Override
+    public @Nullable Permissions permissionsOf(String account, String verifiedName) {
+        return find(account, verifiedName)
+                .map(user -> user.identity().permissions())
+                .orElse(null);
+    }
+
+    private Optional<ConfiguredUser> find(String account, String verifiedName) {
         return Stream.of(
                         users.named(verifiedName),
                         users.withNkey(verifiedName),
                         policy.singleUser(),
                         policy.noAuthUser())
-                .noneMatch(user -> user != null
-                        && user.name().equals(verifiedName)
-                        && user.identity().accountName().equals(account));
+                .<ConfiguredUser>flatMap(Stream::ofNullable)
+                .filter(user -> user.name().equals(verifiedName)
+                        && user.identity().accountName().equals(account))
+                .findFirst();
     }
 
     /** Finds the rule that applies to these credentials. The order is that of nats-server. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,15 @@ public final class ConnectionAdmission {
         return ports.values().stream()
                 .filter(port -> port.policy().type().isMqtt())
                 .allMatch(port -> port.authenticator().hasRemoved(account, verifiedName, admittedSeconds));
+    }
+
+    /** The {@linkplain Authenticator#permissionsOf present permissions} of a user of MQTT. */
+    public @Nullable Permissions permissionsOfMqttUser(String account, String verifiedName) {
+        return ports.values().stream()
+                .filter(port -> port.policy().type().isMqtt())
+                .flatMap(port -> Stream.ofNullable(port.authenticator().permissionsOf(account, verifiedName)))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The authentication requirements for connections of this type. */

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.connection;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -232,6 +233,12 @@ public final class Clients {
     /** Whether the user of an MQTT client, which was admitted at that time, has been removed or revoked since. */
     public boolean hasRemovedMqttUser(Account account, String verifiedName, long admittedSeconds) {
         return admission.get().hasRemovedMqttUser(account.name(), verifiedName, admittedSeconds);
+    }
+
+    /** Whether the user of an MQTT client, which need not be connected, is known to lack the permission to publish there. */
+    public boolean deniesMqttUser(Account account, String verifiedName, byte[] subject) {
+        Permissions granted = account.restrict(admission.get().permissionsOfMqttUser(account.name(), verifiedName));
+        return granted != null && !granted.mayPublish(subject, 0, subject.length);
     }
 
     /** The broker's accounts. */

@@ -149,6 +149,10 @@ public final class AccountSessions {
         return user.isRemoved(account, sweeperLoop);
     }
 
+    boolean isDenied(SessionUser user, String subject) {
+        return user.isDenied(subject, account, sweeperLoop);
+    }
+
     /** Closes the connection with this key, and completes when its session is released. */
     CompletableFuture<Void> evict(String key) {
         SessionLease lease = leases.get(key);

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Login;
@@ -52,9 +54,16 @@ public record SessionUser(
         return other != null && jwtName != null && jwtName.equals(other.jwtName);
     }
 
-    /** Leaf nodes and other clusters may share the sessions, but have other users. */
     boolean isRemoved(Account account, MqttLoop loop) {
-        return (!loop.options().hasOtherServers() || Objects.equals(cluster, clusterOf(loop.options())))
-                && loop.clients().hasRemovedMqttUser(account, name, admitted);
+        return isOfThisCluster(loop) && loop.clients().hasRemovedMqttUser(account, name, admitted);
+    }
+
+    boolean isDenied(String subject, Account account, MqttLoop loop) {
+        return isOfThisCluster(loop) && loop.clients().deniesMqttUser(account, name, subject.getBytes(UTF_8));
+    }
+
+    /** Leaf nodes and other clusters may share the sessions, but have other users. */
+    private boolean isOfThisCluster(MqttLoop loop) {
+        return !loop.options().hasOtherServers() || Objects.equals(cluster, clusterOf(loop.options()));
     }
 }

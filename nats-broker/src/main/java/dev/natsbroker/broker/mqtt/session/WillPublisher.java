@@ -12,6 +12,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes the will of a session, and removes it from its state. */
 record WillPublisher(SessionLease lease) {
@@ -20,9 +21,12 @@ record WillPublisher(SessionLease lease) {
         SessionState state = lease.state;
         AccountStores stores = lease.stores;
         Will will = Objects.requireNonNull(state.will);
-        if (state.user != null && lease.sessions.isRemoved(state.user)) {
+        String obstacle = state.user == null
+                ? null
+                : obstacleOf(state.user, will.message().subject());
+        if (obstacle != null) {
             String text = "MQTT: the will of " + Subjects.quote(state.id) + " is not published, because user "
-                    + Subjects.quote(state.user.name()) + " was removed";
+                    + Subjects.quote(SessionUser.nameOf(state.user)) + ' ' + obstacle;
             stores.loop
                     .log()
                     .refused(Level.WARN, RefusalCause.PUBLISH_DENIED.of(text).in(stores.account));
@@ -39,6 +43,14 @@ record WillPublisher(SessionLease lease) {
                     state.will = null;
                     stores.loop.count(MqttCounters.Event.WILL);
                 });
+    }
+
+    /** The configuration may have changed since the device has left. */
+    private @Nullable String obstacleOf(SessionUser user, String subject) {
+        if (lease.sessions.isRemoved(user)) {
+            return "was removed";
+        }
+        return lease.sessions.isDenied(user, subject) ? "may no longer publish to " + Subjects.quote(subject) : null;
     }
 
     /** A will that exceeds a limit must not keep its client from connecting. */

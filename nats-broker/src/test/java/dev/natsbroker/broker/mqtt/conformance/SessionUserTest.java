@@ -120,4 +120,21 @@ class SessionUserTest extends MqttWire {
         advanceUntil("the will of the user that stays", () -> !watcher.ping().isEmpty());
         assertThat(drainTexts(watcher)).containsExactly("kept");
     }
+
+    @Test
+    void shouldPublishNoDelayedWillThatIsDeniedByThen() {
+        start("", users(BACKEND));
+        MqttTestClient watcher = subscriber(V5, "will/+", 1);
+        drop(connect(V5, as("backend").will(message("will/a", "denied").qos(1).with(TestProperty.WILL_DELAY, 1))));
+        drop(connect(
+                V5,
+                kept("other")
+                        .login("backend", "pw")
+                        .will(message("will/b", "kept").qos(1).with(TestProperty.WILL_DELAY, 2))));
+
+        reload("", users("{user: backend, password: pw, permissions: {publish: {deny: will.a}}}"));
+        advanceUntil("a will", () -> !watcher.ping().isEmpty());
+
+        assertThat(drainTexts(watcher)).containsExactly("kept");
+    }
 }
