@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.SubjectAliases;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.TraceOptions;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,6 +32,7 @@ public final class Account {
     private final LeafNodeCount leafNodes = new LeafNodeCount();
     private final AccountTraffic traffic = new AccountTraffic();
     private final CapturedSubjects captured = new CapturedSubjects();
+    private final SubjectAliases aliases = new SubjectAliases();
     private final RateLimiters rateLimiters = new RateLimiters();
     private final AtomicReference<@Nullable Interest> awaited = new AtomicReference<>();
     private volatile @Nullable VerifiedSubjects verified;
@@ -98,6 +101,16 @@ public final class Account {
     /** The subjects whose messages a stream stores, or a service import forwards. */
     public CapturedSubjects captured() {
         return captured;
+    }
+
+    /** The other names of its subjects, under which deny lists hold too. */
+    public SubjectAliases aliases() {
+        return aliases;
+    }
+
+    /** Notes the metadata of a stream, which tells whether it is a partition; none if it was deleted. */
+    public void describeStream(String stream, Map<String, String> metadata) {
+        aliases.ofStream(stream, metadata);
     }
 
     /** The connection limits of the account. */
@@ -170,10 +183,11 @@ public final class Account {
         this.refused = newRejected;
     }
 
-    /** Restricts a user's permissions (null: unrestricted) by the subjects that this account denies. */
+    /** Restricts a user's permissions (null: unrestricted) by the subjects that this account denies, and by its aliases. */
     public @Nullable Permissions restrict(@Nullable Permissions granted) {
         PermissionOptions denied = refused;
-        return denied == null ? granted : Permissions.without(granted, denied);
+        Permissions left = denied == null ? granted : Permissions.without(granted, denied);
+        return left == null ? null : left.in(aliases);
     }
 
     /** Counts a new client, unless the account's connection limit is reached. */

@@ -2,11 +2,14 @@ package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.PermissionsHeader;
+import dev.natsbroker.broker.message.BulkAck;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndirectPublishing {
     private static final byte[] INBOX = "_INBOX.".getBytes(StandardCharsets.US_ASCII);
+
+    /** Mappings and imports can form a cycle. */
+    private static final int IMPORTS_MAX = 16;
 
     private IndirectPublishing() {}
 
@@ -66,6 +72,46 @@ public final class IndirectPublishing {
             return Arrays.copyOfRange(reply, offset, offset + length);
         }
         return ScheduleSubjects.deniedForLeafNode(leafNode, account, message);
+    }
+
+    /** Whether a device may name this response topic. Only clients respond there, with their own permissions. */
+    public static boolean allowsResponseTopic(Permissions user, byte[] subject) {
+        return !ServerSubjects.isOwn(subject, 0, subject.length) || user.mayPublish(subject, 0, subject.length);
+    }
+
+    /**
+     * Whether a permit to respond can cover this message. The requester has chosen its subject, so that must lead to none of the server's own, except
+     * where the server awaits a response. And the permit to answer one delivery does not cover the acknowledgement of others.
+     */
+    public static boolean isResponse(Account account, Message message) {
+        byte[] subject = message.subjectBuffer();
+        int offset = message.subjectOffset();
+        int length = message.subjectLength();
+        return !BulkAck.isOne(message)
+                && (ServerSubjects.isOwnReply(subject, offset, length)
+                        || !leadsToServer(account, subject, offset, length, IMPORTS_MAX));
+    }
+
+    private static boolean leadsToServer(Account account, byte[] subject, int offset, int length, int importsLeft) {
+        if (importsLeft == 0 || ServerSubjects.isOwn(subject, offset, length)) {
+            return true;
+        }
+        List<ImportedService> imports = account.captured().imports();
+        for (int i = 0; i < imports.size(); i++) {
+            Account exporter = imports.get(i).exporter();
+            byte[] exported = imports.get(i).exportedName(subject, offset, length);
+            byte[] there = exported == null ? null : mapped(exporter, exported);
+            if (there != null && leadsToServer(exporter, there, 0, there.length, importsLeft - 1)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static byte[] mapped(Account account, byte[] subject) {
+        MappingTable mappings = account.mappings();
+        byte[] mapped = mappings == null ? null : mappings.map(subject, 0, subject.length);
+        return mapped == null || mapped == MappingTable.UNCHANGED ? subject : mapped;
     }
 
     private static boolean isAnsweredByServer(Message request, Account account) {

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.QueueRetry;
+import dev.natsbroker.broker.message.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,16 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
     @Override
     public @Nullable DeliveryDenial denialOf(Message message) {
         return link.isTooLarge(message) ? DeliveryDenial.TOO_LARGE : null;
+    }
+
+    @Override
+    public boolean denies(Message message, Subscription subscription) {
+        return link.denies(message, subscription);
+    }
+
+    @Override
+    public void reportDenial(Message message) {
+        link.reportDenial(message);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
+import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The compiled publish and subscribe permissions of a user. Deny takes precedence over allow; without an allow list, all subjects are allowed.
- * Immutable, shared by the connections of the user.
+ * Immutable, shared by the connections of the user. Clients, devices and leaf nodes are judged by the permissions {@linkplain #in in their account}.
  *
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/authorization">Authorization</a>
  */
@@ -30,6 +31,7 @@ public final class Permissions {
     private final SubjectFilters subscribeDeny;
     private final @Nullable ResponseOptions responses;
     private final boolean maySubscribeToAll;
+    private final @Nullable SubjectAliases aliases;
 
     private Permissions(PermissionOptions options) {
         this.options = options;
@@ -42,11 +44,28 @@ public final class Permissions {
             // a user with response permissions may publish nothing else unless it is explicitly allowed
             this.publishAllow = responses == null ? null : SubjectFilters.NONE;
         }
-        this.publishDeny = SubjectFilters.ofSubjects(BrokerApiDenials.addedTo(publish.deny()));
+        this.publishDeny = SubjectFilters.ofSubjects(ImpliedDenials.addedTo(publish.deny()));
         List<String> allowed = subscribe.allow();
         this.subscribeAllow = allowed == null ? null : SubjectFilters.ofSubjectsAndQueues(allowed);
-        this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(BrokerApiDenials.addedTo(subscribe.deny()));
+        this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(ImpliedDenials.addedTo(subscribe.deny()));
         this.maySubscribeToAll = subscribeDeny.isEmpty() && (allowed == null || allowed.contains(">"));
+        this.aliases = null;
+    }
+
+    private Permissions(Permissions compiled, SubjectAliases aliases) {
+        this.options = compiled.options;
+        this.publishAllow = compiled.publishAllow;
+        this.publishDeny = compiled.publishDeny;
+        this.subscribeAllow = compiled.subscribeAllow;
+        this.subscribeDeny = compiled.subscribeDeny;
+        this.responses = compiled.responses;
+        this.maySubscribeToAll = compiled.maySubscribeToAll;
+        this.aliases = aliases;
+    }
+
+    /** These permissions in an account, where the deny lists also hold for its aliases. */
+    public Permissions in(SubjectAliases ofAccount) {
+        return publishDeny.isEmpty() && subscribeDeny.isEmpty() ? this : new Permissions(this, ofAccount);
     }
 
     /**
@@ -85,7 +104,22 @@ public final class Permissions {
 
     /** Whether the user may publish to this subject, not counting response permissions. */
     public boolean mayPublish(byte[] b, int off, int len) {
+        return mayPublishAsNamed(b, off, len) && !deniesPublishingAsAlias(b, off, len);
+    }
+
+    /** The part of {@link #mayPublish} that never changes, and so can be cached. */
+    public boolean mayPublishAsNamed(byte[] b, int off, int len) {
         return (publishAllow == null || publishAllow.matches(b, off, len)) && !publishDeny.matches(b, off, len);
+    }
+
+    /** The part of {@link #mayPublish} that changes with the account's streams. */
+    public boolean deniesPublishingAsAlias(byte[] b, int off, int len) {
+        return isAliasOf(publishDeny, b, off, len, null);
+    }
+
+    /** Whether a subject is denied that the server maps by itself, because it names the server's domain. */
+    public boolean deniesPublishingToDomain(byte[] b, int off, int len) {
+        return aliases != null && aliases.isOfDomain(b, off, len) && publishDeny.matches(b, off, len);
     }
 
     /**
@@ -93,12 +127,41 @@ public final class Permissions {
      * {@link #mayReceive} filters the messages.
      */
     public boolean maySubscribe(byte[] subject, byte @Nullable [] queue) {
-        return isAllowed(subject, queue) && !isDenied(subject, 0, subject.length, queue);
+        int length = subject.length;
+        return isAllowed(subject, queue)
+                && !subscribeDeny.matches(subject, 0, length, queue)
+                && !(isAliasOf(subscribeDeny, subject, 0, length, queue) && Subjects.isLiteral(subject, 0, length));
+    }
+
+    /** Whether another server's subscription can get any message. Its client knows nothing of these permissions, so it may be wider than they are. */
+    public boolean maySubscribeToPartOf(byte[] subject, byte @Nullable [] queue) {
+        if (subscribeDeny.covers(subject) || (queue != null && subscribeDeny.coversQueue(subject, queue))) {
+            return false;
+        }
+        return subscribeAllow == null
+                || isAllowed(subject, queue)
+                || (subscribeAllow.collides(subject, queue)
+                        && (queue == null
+                                || QueueNames.isOfServers(queue)
+                                || !subscribeAllow.namesOnlyOtherQueues(subject, queue)));
+    }
+
+    /** Whether such a subscription gets a message on this subject. */
+    public boolean mayForward(byte[] b, int off, int len, byte @Nullable [] queue) {
+        return (subscribeAllow == null || subscribeAllow.matches(b, off, len, queue)) && !isDenied(b, off, len, queue);
+    }
+
+    /** Whether the lists admit this subject, if only for some queue group. Aliases do not count. */
+    public boolean mayForwardAsNamed(byte[] b, int off, int len) {
+        return (subscribeAllow == null
+                        || subscribeAllow.matches(b, off, len)
+                        || subscribeAllow.hasQueueFor(b, off, len))
+                && !subscribeDeny.matches(b, off, len);
     }
 
     /** Whether the user may subscribe to this literal subject, without a queue. */
     public boolean maySubscribeTo(byte[] b, int off, int len) {
-        return (subscribeAllow == null || subscribeAllow.matches(b, off, len)) && !isDenied(b, off, len, null);
+        return mayForward(b, off, len, null);
     }
 
     /** Whether the user may publish to every subject that matches a valid filter. */
@@ -108,7 +171,9 @@ public final class Permissions {
 
     /** Whether the deny list for publishing has any subject that matches a valid filter. */
     public boolean deniesPublishing(byte[] filter) {
-        return publishDeny.collides(filter, null);
+        List<String> behind = aliases == null ? List.of() : aliases.behind(new String(filter, StandardCharsets.UTF_8));
+        return publishDeny.collides(filter, null)
+                || behind.stream().anyMatch(each -> publishDeny.collides(each.getBytes(StandardCharsets.UTF_8), null));
     }
 
     /** Whether the user may update every stream, in this domain or in one that the allow list names. */
@@ -166,6 +231,11 @@ public final class Permissions {
         return !isDenied(b, off, len, queue);
     }
 
+    /** Whether MQTT stores under this subject the message of a topic that the user may not receive. */
+    public boolean deniesTopic(byte[] b, int off, int len) {
+        return SubjectAliases.isOfTopic(b, off, len) && isAliasOf(subscribeDeny, b, off, len, null);
+    }
+
     /** The permission to respond to requests, see {@link ResponsePermits}; null for none. */
     public @Nullable ResponseOptions responses() {
         return responses;
@@ -183,7 +253,11 @@ public final class Permissions {
     }
 
     private boolean isDenied(byte[] b, int off, int len, byte @Nullable [] queue) {
-        return subscribeDeny.matches(b, off, len) || (queue != null && subscribeDeny.matchesQueue(b, off, len, queue));
+        return subscribeDeny.matches(b, off, len, queue) || isAliasOf(subscribeDeny, b, off, len, queue);
+    }
+
+    private boolean isAliasOf(SubjectFilters denied, byte[] b, int off, int len, byte @Nullable [] queue) {
+        return aliases != null && !denied.isEmpty() && aliases.standsForAny(denied, b, off, len, queue);
     }
 
     private static ResponseOptions withDefaults(ResponseOptions options) {

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,36 @@ final class SubjectFilters {
             }
         }
         return false;
+    }
+
+    /** Whether an entry that applies to the queue matches this published subject. */
+    boolean matches(byte[] b, int off, int len, byte @Nullable [] queue) {
+        return matches(b, off, len) || (queue != null && matchesQueue(b, off, len, queue));
+    }
+
+    /** Whether an entry without a queue matches the subject that remains without the inner tokens from {@code gap} to {@code rest}. */
+    boolean matchesWithout(byte[] b, int off, int gap, int rest, int end) {
+        int headTokens = Subjects.tokenCount(b, off, gap - 1 - off);
+        for (byte[] filter : subjects) {
+            int tail = 0;
+            for (int i = 0; i < headTokens && tail < filter.length; i++) {
+                tail = Subjects.tokenEnd(filter, tail, filter.length) + 1;
+            }
+            if (tail < filter.length
+                    && Subjects.matches(filter, 0, tail - 1, b, off, gap - 1 - off)
+                    && Subjects.matches(filter, tail, filter.length - tail, b, rest, end - rest)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether entries with a queue are about some message of the subscription, and none of them has this queue. */
+    boolean namesOnlyOtherQueues(byte[] subscribed, byte[] queue) {
+        int[] entries = IntStream.range(0, queues.length)
+                .filter(i -> Subjects.collides(queueSubjects[i], subscribed))
+                .toArray();
+        return entries.length > 0 && IntStream.of(entries).noneMatch(i -> Subjects.covers(queues[i], queue));
     }
 
     /** Whether an entry without a queue covers the whole subscription. */

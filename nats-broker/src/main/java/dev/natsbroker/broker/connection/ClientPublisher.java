@@ -107,7 +107,7 @@ final class ClientPublisher {
         if (pedantic && !Subjects.isValidPublish(bytes, offset, length)) {
             connection.fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
         }
-        boolean goesOn = Router.map(message, matchCache);
+        boolean goesOn = login.map(message);
         if (message.subjectBuffer() != bytes) {
             protocolTrace.mapped(message, offset, length);
             if (trace != null) {

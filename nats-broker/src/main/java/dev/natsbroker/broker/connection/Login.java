@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.IndirectPublishing;
 import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.AuthResult.Rejection;
@@ -17,7 +18,6 @@ import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.auth.UserLimits;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
-import dev.natsbroker.broker.message.BulkAck;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.Subscription;
@@ -30,6 +30,7 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.SystemQueue;
 import java.util.Base64;
 import java.util.List;
@@ -387,6 +388,15 @@ public final class Login implements Authentication.Peer {
         return !SystemQueue.isNamedBy(queue) && (granted == null || granted.maySubscribe(subject, queue));
     }
 
+    /** Applies the account's mappings, like {@link Router#map}. A denied subject keeps the name of its domain, so that it is then refused. */
+    public boolean map(Message message) {
+        Permissions granted = permissions;
+        return (granted != null
+                        && granted.deniesPublishingToDomain(
+                                message.subjectBuffer(), message.subjectOffset(), message.subjectLength()))
+                || Router.map(message, matchCache);
+    }
+
     /** Whether the client may publish to the subject of {@code message}; uses up a response permit if it needs one. */
     public boolean mayPublish(Message message) {
         byte[] subject = message.subjectBuffer();
@@ -411,11 +421,10 @@ public final class Login implements Authentication.Peer {
         return account.verifiesSenders() ? sender().applyTo(restricted, router) : restricted;
     }
 
-    /** The permit to answer one delivery does not cover the acknowledgement of others. */
     private boolean usePermit(Message message) {
         ResponsePermits permits = responsePermits;
         return permits != null
-                && !BulkAck.isOne(message)
+                && IndirectPublishing.isResponse(account, message)
                 && permits.use(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
     }
 
@@ -446,10 +455,12 @@ public final class Login implements Authentication.Peer {
         }
     }
 
-    /** Lets a user with response permissions answer on the response topic of an MQTT request. */
+    /** Lets a user with response permissions answer on the response topic of an MQTT request, which no server has chosen. */
     public void allowResponse(byte[] subject) {
         ResponsePermits permits = responsePermits;
-        if (permits != null && !ReservedSubjects.isReservedReply(subject, 0, subject.length)) {
+        if (permits != null
+                && !ServerSubjects.isOwn(subject, 0, subject.length)
+                && !ReservedSubjects.isReservedReply(subject, 0, subject.length)) {
             allow(permits, subject, 0, subject.length);
         }
     }

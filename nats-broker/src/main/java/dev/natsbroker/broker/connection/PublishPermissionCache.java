@@ -24,8 +24,13 @@ final class PublishPermissionCache {
     }
 
     boolean mayPublish(byte[] subject, int offset, int length) {
+        return mayPublishAsNamed(subject, offset, length)
+                && !permissions.deniesPublishingAsAlias(subject, offset, length);
+    }
+
+    private boolean mayPublishAsNamed(byte[] subject, int offset, int length) {
         if (length > SUBJECT_MAX) {
-            return permissions.mayPublish(subject, offset, length);
+            return permissions.mayPublishAsNamed(subject, offset, length);
         }
         int hash = Subjects.hash(subject, offset, length);
         int slot = (hash ^ (hash >>> 16)) & (CAPACITY - 1);
@@ -33,7 +38,7 @@ final class PublishPermissionCache {
         if (known != null && Arrays.equals(known, 0, known.length, subject, offset, offset + length)) {
             return allowed[slot];
         }
-        boolean answer = permissions.mayPublish(subject, offset, length);
+        boolean answer = permissions.mayPublishAsNamed(subject, offset, length);
         subjects[slot] = Arrays.copyOfRange(subject, offset, offset + length);
         allowed[slot] = answer;
         return answer;

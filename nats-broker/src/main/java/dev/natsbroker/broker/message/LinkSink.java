@@ -42,6 +42,9 @@ public interface LinkSink extends MessageSink {
         return null;
     }
 
+    /** Reports that a consumer's message is withheld, because the link {@linkplain #denies denies} it. */
+    default void reportDenial(Message message) {}
+
     /** Whether {@code message} is too large for the remote server. {@link #forward} reports such a message. */
     default boolean isTooLarge(Message message) {
         return false;

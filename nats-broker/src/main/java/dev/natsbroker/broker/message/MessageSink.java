@@ -42,7 +42,7 @@ public interface MessageSink {
         return null;
     }
 
-    /** Whether its permissions deny {@code message} for {@code subscription}; used for traces. */
+    /** Whether its permissions deny {@code message} for {@code subscription}. */
     default boolean denies(Message message, Subscription subscription) {
         return false;
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.message;
 
+import dev.natsbroker.broker.subject.SystemQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -19,6 +20,11 @@ public final class QueueNames {
     /** Whether {@code queue} is an {@link #IMPORT_GROUP}. */
     public static boolean isImportGroup(byte[] queue) {
         return Arrays.mismatch(queue, IMPORT_GROUP_BYTES) == IMPORT_GROUP_BYTES.length;
+    }
+
+    /** Whether servers use the group among themselves, so that no administrator would list it. */
+    public static boolean isOfServers(byte[] queue) {
+        return isImportGroup(queue) || SuccessorMarks.isGroup(queue) || SystemQueue.isNamedBy(queue);
     }
 
     /** Removes all names. */

@@ -1,8 +1,13 @@
 package dev.natsbroker.broker.mqtt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.account.IndirectPublishing;
+import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.Login;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.mqtt.message.MessageProperties;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
@@ -10,7 +15,6 @@ import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
 import dev.natsbroker.broker.refusal.RefusalCause;
-import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Objects;
@@ -69,7 +73,7 @@ final class PublishGuard {
     Message admit(Message message) {
         SizeLimits limits = currentLimits.get();
         requireSize(message.bodyLength(), limits.publishedMax());
-        if (!Router.map(message, login.matchCache()) || !isAllowed(message)) {
+        if (!login.map(message) || !isAllowed(message)) {
             return null;
         }
         Message verified = withSender(message);
@@ -99,10 +103,10 @@ final class PublishGuard {
     private Verdict check(Publication message, SizeLimits limits) {
         Message head = stores.client.compose(message.subject(), "", message.headers(), new byte[0]);
         requireSize(head.bodyLength() + message.payload().length, limits.publishedMax());
-        if (!Router.map(head, login.matchCache())) {
+        if (!login.map(head)) {
             return new Verdict(null, ReasonCode.SUCCESS);
         }
-        if (!isAllowed(head)) {
+        if (!isAllowed(head) || !mayNameResponseTopic(message)) {
             return new Verdict(null, ReasonCode.NOT_AUTHORIZED);
         }
         Message verified = withSender(head);
@@ -134,6 +138,18 @@ final class PublishGuard {
                 RefusalCause.PUBLISH_DENIED,
                 "Publish Violation - Subject "
                         + Subjects.quote(message.subjectBuffer(), message.subjectOffset(), message.subjectLength()));
+        return false;
+    }
+
+    private boolean mayNameResponseTopic(Publication message) {
+        Permissions granted = login.permissions();
+        String response = granted == null ? null : MessageProperties.responseSubject(message);
+        if (granted == null
+                || response == null
+                || IndirectPublishing.allowsResponseTopic(granted, response.getBytes(UTF_8))) {
+            return true;
+        }
+        connection.refused(RefusalCause.PUBLISH_DENIED, "Publish Violation - Reply " + Subjects.quote(response));
         return false;
     }
 

@@ -388,15 +388,16 @@ final class PublishPipeline {
             state = State.DONE;
         }
 
-        /** Version 5 can be told that a message is rejected. Otherwise the connection closes without an acknowledgement. */
+        /** Version 5 can be told that a message is rejected. Otherwise the connection closes without an acknowledgement, unless the message is denied for good. */
         private void reject(Throwable failure) {
             state = State.DONE;
-            if (!device.writer().isV5() || !StoreException.is(failure, StoreException.Kind.QUOTA)) {
+            boolean isDenied = StoreException.is(failure, StoreException.Kind.DENIED);
+            if (!isDenied && (!device.writer().isV5() || !StoreException.is(failure, StoreException.Kind.QUOTA))) {
                 fail(failure);
                 return;
             }
             report(failure);
-            reason = ReasonCode.QUOTA_EXCEEDED;
+            reason = isDenied ? ReasonCode.NOT_AUTHORIZED : ReasonCode.QUOTA_EXCEEDED;
             if (qos == 2) {
                 finishAfter(received.release(packetId));
             }

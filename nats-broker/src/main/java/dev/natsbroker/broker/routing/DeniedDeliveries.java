@@ -35,8 +35,8 @@ final class DeniedDeliveries {
                 || subscription.sink().isObserver()) {
             return false;
         }
-        return subscription.sink() instanceof LinkSink link
-                ? link.takesFrom(source, subscription.queue() != null)
-                : !subscription.sink().denies(message, subscription);
+        return !subscription.sink().denies(message, subscription)
+                && (!(subscription.sink() instanceof LinkSink link)
+                        || link.takesFrom(source, subscription.queue() != null));
     }
 }

@@ -99,7 +99,7 @@ final class RemoteDelivery {
             return bridge.cross(message, source, router, null);
         }
         LinkSink link = receivers.onlyLink();
-        if (link == null) {
+        if (link == null || (message.isShownAsAnother() && link.kind() == ConnectionKind.LEAF)) {
             return deliver(message, receivers.matches(), source, null);
         }
         boolean isTaken = link != source.skipped()
@@ -165,9 +165,18 @@ final class RemoteDelivery {
         }
         if (!(sink instanceof LinkSink link)) {
             offer(message, subscription);
-        } else if (link.takesFrom(source, false)) {
+        } else if (link.takesFrom(source, false) && !withholds(link, message, subscription)) {
             departureTo(link);
         }
+    }
+
+    private boolean withholds(LinkSink link, Message message, Subscription subscription) {
+        boolean isDenied = message.isShownAsAnother() && link.denies(message, subscription);
+        if (isDenied && subscription.isAddressee()) {
+            batch.denied();
+            link.reportDenial(message);
+        }
+        return isDenied;
     }
 
     /** One tenant's service requests must not reach other tenants, even if the service's account exports that subject as a stream. */
@@ -284,6 +293,7 @@ final class RemoteDelivery {
         }
         byte[] queue = matches.queue(group);
         boolean isServed = link.servesQueue(message, queue, batch)
+                && !withholds(link, message, member)
                 && !(wouldRepeat(link, matches, source) && hasClientInCluster(matches, group, source));
         if (isServed) {
             departureTo(link).queues.add(queue);

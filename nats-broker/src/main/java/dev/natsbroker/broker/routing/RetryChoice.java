@@ -33,6 +33,7 @@ record RetryChoice(DeliveryBatch batch, RandomGenerator random) {
                     && distance(link, source) <= nearest
                     && isInReach(member, link, source)
                     && link.denialOf(message) == null
+                    && !link.denies(message, member)
                     && link.servesQueue(message, queue, batch)) {
                 weight = member.weight() + (distance(link, source) == nearest ? weight : 0);
                 nearest = distance(link, source);

@@ -18,6 +18,9 @@ public final class ServerSubjects {
     private static final byte[][] SERVICES = allOf("$JS.", "$BROKER.", "$SYS.");
     private static final byte[][] STORES = allOf("$KV.", "$O.", "$MQTT.");
     private static final byte[][] DETOURS = allOf("_GR_.", "_R_.");
+    private static final byte[][] REPLIES =
+            allOf("$JS.ACK.", "$JS.FC.", "$JS.SNAPSHOT.ACK.", "$SYS._INBOX", "$MQTT.JSA.");
+    private static final byte[][] ACKS_AND_SERVICE_REPLIES = allOf("$JS.ACK.", "_R_.");
     private static final byte[][] CONFIGURING = allOf(
             "STREAM.CREATE.",
             "STREAM.UPDATE.",
@@ -66,9 +69,38 @@ public final class ServerSubjects {
         return startsWith(b, start, off + len, FLOW_CONTROL) || startsWith(b, start, off + len, SERVICE_REPLY);
     }
 
+    /** Whether it acknowledges a delivery, or responds to a request from another account. */
+    public static boolean isAckOrServiceReply(byte[] b, int off, int len) {
+        return len > 0
+                && (b[off] == '$' || b[off] == '_')
+                && startsWithAny(b, off, off + len, ACKS_AND_SERVICE_REPLIES);
+    }
+
+    /** Whether it is the deliver subject of a mirror or source below {@code $JS}, which ends with {@code M} or {@code S} and one more token. */
+    public static boolean isInboxOfStream(byte[] b, int off, int len) {
+        if (!startsWith(b, off, off + len, JETSTREAM)) {
+            return false;
+        }
+        int dot = off + len - 1;
+        while (b[dot] != '.') {
+            dot--;
+        }
+        return b[dot - 2] == '.' && (b[dot - 1] == 'M' || b[dot - 1] == 'S');
+    }
+
     /** Whether it is below a prefix of the servers' services. */
     public static boolean isOfService(byte[] b, int off, int len) {
         return len > 0 && b[off] == '$' && startsWithAny(b, off, off + len, SERVICES);
+    }
+
+    /** Whether it is below a prefix of the servers' services, of buckets or of MQTT. */
+    public static boolean isOwn(byte[] b, int off, int len) {
+        return isOfService(b, off, len) || (isOfStore(b, off, len) && b[off] == '$');
+    }
+
+    /** Whether it is one of their {@linkplain #isOwn own} on which servers await responses. */
+    public static boolean isOwnReply(byte[] b, int off, int len) {
+        return startsWithAny(b, off, off + len, REPLIES);
     }
 
     /** Whether it is below a prefix of buckets or of MQTT, or below one that servers replace, so that it can stand for any subject. */

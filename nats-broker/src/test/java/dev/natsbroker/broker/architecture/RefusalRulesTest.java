@@ -91,6 +91,7 @@ class RefusalRulesTest {
                         "ControlLines", // counted by ClientConnection and PeerConnection
                         "ClientMessages", // by ClientPublisher
                         "SizeNotice", // by OversizedMessages
+                        "DeniedTopics", // by LeafLink
                         "Trace", // these report on what is counted where it happens
                         "ProtocolTrace",
                         "StreamTransfer",

@@ -19,7 +19,6 @@ import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
-import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -232,11 +231,11 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     }
 
     private void bind(UserIdentity user, Account account) {
-        announced = user.permissions();
+        Permissions granted = user.permissions();
+        announced = granted == null ? null : granted.in(account.aliases());
         useLimits(user, account);
         useIdentity(user, account);
         PermissionOptions allowed = announced == null ? PermissionOptions.allowAll() : announced.options();
-        SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
         // Such a leaf node is not told that it may not publish, so it must not be invited to return messages.
         boolean mayOnlyRespond = announced != null
                 && announced.responses() != null
@@ -257,13 +256,12 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 said.text("remote_account"),
                 said.is("is_hub"),
                 nodes.options().isolates() || said.is("isolate"),
-                new LeafRules(
-                        wanted,
-                        allowed.publish(),
+                LeafRules.ofAccepted(
+                        said,
+                        announced,
                         ResponsePermits.of(announced, nodes.host().clock(), budgetOfPermits()),
                         nodes.extension().keptApart(account, isExtended),
-                        account.isSystem(),
-                        said.is("is_hub"))));
+                        account)));
         events.loggedIn(said, user);
         refresh(); // it missed any change made before it was registered as established
     }

@@ -125,7 +125,7 @@ final class LeafInterest {
         String subject = new String(key.subject(), StandardCharsets.UTF_8);
         boolean isDenied = peer.isHub()
                 && !subject.startsWith(LeafNode.LOOP_DETECTION)
-                && !peer.rules().mayAsk(subject);
+                && !peer.rules().mayAsk(key.subject(), key.queue());
         if (isDenied || Arrays.equals(key.queue(), UNKNOWN_GROUP) || count == 0 && mapped.contains(key)) {
             return;
         }

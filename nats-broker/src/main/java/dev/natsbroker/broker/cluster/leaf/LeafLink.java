@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.ShadowLink;
+import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.OversizedMessages;
@@ -23,9 +24,12 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -208,7 +212,7 @@ final class LeafLink implements LinkedSink {
 
     @Override
     public @Nullable DeliveryDenial denialOf(Message message) {
-        if (!peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
+        if (!peer.rules().maySend(message)) {
             return peer.isHub() ? DeliveryDenial.PUBLISH_DENIED : DeliveryDenial.SUBSCRIPTION_DENIES;
         }
         return isTooLarge(message) ? DeliveryDenial.TOO_LARGE : null;
@@ -224,16 +228,65 @@ final class LeafLink implements LinkedSink {
 
     @Override
     public boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
-        return peer.rules()
-                .maySendToQueue(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), queue);
+        return peer.rules().maySendToQueue(message, queue);
+    }
+
+    @Override
+    public boolean denies(Message message, Subscription subscription) {
+        byte[] queue = subscription.queue();
+        return peer.rules().withholds(message, queue) && !DeniedTopics.isForSession(message, queue != null);
+    }
+
+    @Override
+    public void reportDenial(Message message) {
+        String text = "A consumer's message on "
+                + Subjects.quote(message.shownBuffer(), message.shownOffset(), message.shownLength())
+                + " does not cross this connection, whose permissions deny it. Allow the subject, or exclude it by the consumer's filter";
+        node.connection()
+                .refused(
+                        Level.WARN,
+                        RefusalCause.DELIVERY_DENIED.of(text).in(peer.account().name()));
     }
 
     @Override
     public boolean forward(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
-        if (node.isClosing()
-                || !peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
+        if (node.isClosing()) {
             return false;
         }
+        if (peer.rules().maySend(message, queues)) {
+            return send(DeniedTopics.emptiedIfDenied(message, queues, peer.rules()), queues, batch);
+        }
+        return peer.isHub()
+                && !hasOwnStream(message)
+                && refuseWrite(message, peer.rules().out());
+    }
+
+    private boolean hasOwnStream(Message message) {
+        return !peer.rules().sharesJetStream()
+                && peer.account()
+                        .captured()
+                        .match(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+    }
+
+    /** Returns whether it responds in place of the hub's stream. That is done later, because the router of this thread may be in use. */
+    private boolean refuseWrite(Message message, Permissions direction) {
+        Message refusal = DeniedTopics.refusalOf(message, direction);
+        if (refusal != null) {
+            String text = "An MQTT message on " + Subjects.quote(message.subjectText())
+                    + " does not reach the hub's stream, because this connection denies its topic";
+            node.connection()
+                    .refused(
+                            Level.WARN,
+                            RefusalCause.PUBLISH_DENIED
+                                    .of(text)
+                                    .in(peer.account().name()));
+            Router router = link.loop().router();
+            link.loop().publishLater(() -> router.publish(refusal, receivers, MessageSource.SYSTEM));
+        }
+        return refusal != null;
+    }
+
+    private boolean send(Message message, QueueNames queues, DeliveryBatch batch) {
         if (!fits(message, queues)) {
             withhold(message, queues, batch);
             return false;
@@ -287,7 +340,14 @@ final class LeafLink implements LinkedSink {
 
     // ---- inbound ----
 
-    void receive(PeerMessage received, Router router) {
+    /** nats-server, and releases up to 0.6.0, leave denied topics to their hub. */
+    void filtered(Message message) {
+        if (!peer.isHub() && (peer.rules().sharesJetStream() || !peer.info().is("jetstream"))) {
+            refuseWrite(message, peer.rules().in());
+        }
+    }
+
+    void receive(PeerMessage received, boolean isForGroupsOnly, Router router) {
         peer.account().traffic().countReceived(ConnectionKind.LEAF, 1, received.size(), router.batch());
         Message message = received.message();
         MappedReplies.unmapReply(message, peer.account(), replies == null ? GatewayReplies.Listener.NONE : replies);
@@ -302,7 +362,7 @@ final class LeafLink implements LinkedSink {
                 return;
             }
         }
-        source.retryHops(queueRetry.hopsOf(arrivedQueues));
+        source.retryHops(Math.max(queueRetry.hopsOf(arrivedQueues), isForGroupsOnly ? 1 : 0));
         byte[] importGroup = announced.importGroup();
         source.importedElsewhere(importGroup == null ? source.isForGroupsOnly() : !arrivedQueues.contains(importGroup));
         Trace trace =
@@ -320,7 +380,7 @@ final class LeafLink implements LinkedSink {
     /** A trace must not publish to a subject that the leaf node itself may not publish to. Only a hub that this server solicited is trusted. */
     private boolean mayHaveReports(Trace trace) {
         byte[] subject = trace.destination();
-        return peer.isHub() && node.isSolicited() || LeafNode.mayReceive(peer, subject, 0, subject.length);
+        return peer.isHub() && node.isSolicited() || peer.rules().mayReceive(subject, 0, subject.length);
     }
 
     private void publish(Message message, Router router, @Nullable Trace trace) {

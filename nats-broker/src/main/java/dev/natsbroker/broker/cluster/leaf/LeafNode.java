@@ -18,10 +18,10 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -166,12 +166,12 @@ abstract class LeafNode extends PeerSession {
                 loopDetected(peer);
                 return;
             }
-        } else if (!peer.isHub() && isRejected(peer, interest.subject())) {
+        } else if (!peer.isHub() && peer.rules().forbidsSubscription(interest.subject())) {
             deny(RefusalCause.SUBSCRIPTION_DENIED, "Subscription", interest.subject(), peer);
             return;
         }
         byte[] queue = interest.queue();
-        if (queue != null && !peer.rules().mayServe(interest.subject(), queue)) {
+        if (queue != null && !peer.rules().out().maySubscribeToPartOf(interest.subject(), queue)) {
             return;
         }
         int max = maxSubscriptions();
@@ -194,11 +194,6 @@ abstract class LeafNode extends PeerSession {
     int subscriptionCount() {
         LeafLink established = link;
         return established == null ? 0 : established.remote().size();
-    }
-
-    /** A leaf node must not subscribe to a denied subject; wildcard subscriptions are filtered per message. */
-    private static boolean isRejected(LeafPeer peer, byte[] bytes) {
-        return Subjects.isLiteral(bytes, 0, bytes.length) && !peer.rules().maySend(bytes, 0, bytes.length);
     }
 
     private void loopDetected(LeafPeer peer) {
@@ -247,14 +242,24 @@ abstract class LeafNode extends PeerSession {
         connection.throttle().admit(received.size()); // delays the next operation, not this one
         Message message = received.message();
         MappedReplies.unmapSubject(message);
-        byte[] buffer = message.subjectBuffer();
-        int offset = message.subjectOffset();
-        int length = message.subjectLength();
         LeafPeer peer = established.peer();
-        if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
-            established.receive(received, connection.loop().router());
-        } else if (!peer.isHub() && buffer[offset] != '$') {
-            deny(RefusalCause.PUBLISH_DENIED, "Publish", Arrays.copyOfRange(buffer, offset, offset + length), peer);
+        switch (peer.rules().judge(message, received.queues())) {
+            case TAKEN -> established.receive(received, false, connection.loop().router());
+            case FOR_GROUPS_ONLY ->
+                established.receive(received, true, connection.loop().router());
+            case FILTERED -> established.filtered(message);
+            case DENIED ->
+                connection.refused(
+                        Level.WARN,
+                        RefusalCause.PUBLISH_DENIED
+                                .of("Publish Violation - Subject " + Subjects.quote(message.subjectText()))
+                                .in(peer.account().name()));
+            case VIOLATION ->
+                deny(
+                        RefusalCause.PUBLISH_DENIED,
+                        "Publish",
+                        message.subjectText().getBytes(StandardCharsets.UTF_8),
+                        peer);
         }
     }
 
@@ -267,28 +272,6 @@ abstract class LeafNode extends PeerSession {
     /** A message of the remote server, as it enters an account that verifies senders. A server that has not logged in here has no sender. */
     Message withSender(Message message, Router router) {
         return SenderHeader.removeFrom(message);
-    }
-
-    /** Whether {@code peer} may publish to the subject here. */
-    static boolean mayReceive(LeafPeer peer, byte[] buffer, int offset, int length) {
-        return peer.rules().mayReceive(buffer, offset, length) || isReply(buffer, offset, length);
-    }
-
-    /** Replies to services of other accounts, and acknowledgements, bypass the permissions. */
-    private static boolean isReply(byte[] buffer, int offset, int length) {
-        return isBegunBy("_R_.", buffer, offset, length) || isBegunBy("$JS.ACK.", buffer, offset, length);
-    }
-
-    private static boolean isBegunBy(String text, byte[] buffer, int offset, int length) {
-        if (length <= text.length()) {
-            return false;
-        }
-        for (int i = 0; i < text.length(); i++) {
-            if (buffer[offset + i] != text.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     @Override

@@ -1,182 +1,230 @@
 package dev.natsbroker.broker.cluster.leaf;
 
-import dev.natsbroker.broker.auth.BrokerApiDenials;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.IndirectPublishing;
+import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.ResponsePermits;
+import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
+import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The permissions that determine which subjects cross a leaf node connection. Thread-safe. */
-final class LeafRules {
-    private static final SubjectGate WITHOUT_REPLICAS = SubjectGate.without(List.of("$NRG.>"));
+/**
+ * Says which {@link Permissions} judge what crosses a leaf node connection. In each direction, the receiving server is a subscriber. Thread-safe.
+ *
+ * @param out what the remote server may get
+ * @param in what this server takes
+ * @param user those of the remote server's user; null if it is unrestricted, or has not logged in here
+ * @param responses the requests that the remote server may additionally respond to; null if its user has no such permission
+ * @param shared all but the JetStream subjects that are local to each side
+ * @param isHub whether the remote server is the hub
+ */
+record LeafRules(
+        Permissions out,
+        Permissions in,
+        @Nullable Permissions user,
+        @Nullable ResponsePermits responses,
+        Permissions shared,
+        Account account,
+        boolean isHub) {
+    private static final Permissions WITHOUT_REPLICAS = compile(SubjectRules.allowAll(), List.of("$NRG.>"));
 
-    /** An entry {@code "subject queue"} that denies messages to the other side. */
-    private record QueueDeny(byte[] subject, byte[] queue) {}
-
-    private final SubjectGate out;
-    private final SubjectGate in;
-    private final QueueDeny[] deniedGroups;
-
-    private final @Nullable ResponsePermits responses;
-    private final boolean isSystem;
-    /** Whether subjects that do not begin with {@code $} always cross. */
-    private final boolean isOpen;
-
-    /**
-     * The rules of one side.
-     *
-     * @param out the permitted subjects of outbound messages
-     * @param in the permitted subjects of inbound messages
-     * @param responses the requests that the remote side may additionally respond to; null if its user has no such permission
-     * @param apart the JetStream subjects that are local to each side
-     * @param isSystem whether the connection belongs to the system account
-     * @param isHub whether the other side is the hub
-     */
-    LeafRules(
-            SubjectRules out,
-            SubjectRules in,
+    /** The rules of the side that has accepted the connection, and got {@code connect}. */
+    static LeafRules ofAccepted(
+            PeerHandshake connect,
+            @Nullable Permissions user,
             @Nullable ResponsePermits responses,
             List<String> apart,
-            boolean isSystem,
-            boolean isHub) {
-        this.out = SubjectGate.of(out, apart);
-        // A leaf node with an empty default_js_domain sends JetStream API requests to its hub on purpose.
-        List<String> dropped = isHub || isSystem ? apart : List.of();
-        // A user with response permissions may publish nothing else unless it is explicitly allowed.
-        this.in = responses != null && in.allow() == null ? SubjectGate.closed() : SubjectGate.of(in, dropped);
-        this.deniedGroups = out.deny().stream()
-                .map(entry -> entry.strip().split("\\s+", -1))
-                .filter(parts -> parts.length == 2 && Subjects.isValid(parts[0]) && Subjects.isValid(parts[1]))
-                .map(parts -> new QueueDeny(bytes(parts[0]), bytes(parts[1])))
-                .toArray(QueueDeny[]::new);
-        this.responses = responses;
-        this.isSystem = isSystem;
-        this.isOpen = responses == null && out.equals(SubjectRules.allowAll()) && in.equals(SubjectRules.allowAll());
+            Account account) {
+        PermissionOptions granted = user == null ? PermissionOptions.allowAll() : user.options();
+        return new LeafRules(
+                compile(granted.subscribe(), connect.texts("deny_pub")).in(account.aliases()),
+                compile(granted.publish(), List.of()).in(account.aliases()),
+                user,
+                responses,
+                compile(SubjectRules.allowAll(), apart),
+                account,
+                connect.is("is_hub"));
     }
 
-    /** Returns the rules with {@code denied} added to the deny list. */
-    static SubjectRules with(SubjectRules rules, List<String> denied) {
-        List<String> all = new ArrayList<>(rules.deny());
-        all.addAll(denied);
-        return new SubjectRules(rules.allow(), all);
+    /** The rules of the side that has solicited the connection, and was told its permissions in {@code info}. */
+    static LeafRules ofSolicited(PeerHandshake info, LeafRemoteOptions remote, List<String> apart, Account account) {
+        Permissions shared = compile(SubjectRules.allowAll(), apart);
+        SubjectRules told = info.rules("import");
+        // The others are about the hub's own JetStream, and must not deny this server's domain.
+        List<String> aboutShared = told.deny().stream()
+                .filter(entry -> remote.hub() || shared.maySubscribeToPartOf(entry.getBytes(UTF_8), null))
+                .toList();
+        return new LeafRules(
+                compile(info.rules("export"), remote.denyExports()).in(account.aliases()),
+                compile(new SubjectRules(told.allow(), aboutShared), remote.denyImports())
+                        .in(account.aliases()),
+                null,
+                null,
+                shared,
+                account,
+                !remote.hub());
     }
 
-    /** Whether a message may be sent to the remote side. */
-    boolean maySend(byte[] buffer, int offset, int length) {
-        return (isOpen && buffer[offset] != '$') || out.passes(buffer, offset, length);
+    /** The lists may come from the other server: a malformed entry matches nothing. */
+    private static Permissions compile(SubjectRules rules, List<String> alsoDenied) {
+        List<String> allowed = rules.allow() == null ? null : wellFormed(rules.allow().stream());
+        List<String> denied = wellFormed(Stream.concat(rules.deny().stream(), alsoDenied.stream()));
+        return allowed != null && allowed.isEmpty()
+                ? Permissions.NONE
+                : Permissions.of(
+                        new PermissionOptions(SubjectRules.allowAll(), new SubjectRules(allowed, denied), null));
     }
 
-    /** Whether remote members of a queue group may receive any message of their subscription. */
-    boolean mayServe(byte[] subject, byte[] queue) {
-        return Stream.of(deniedGroups)
-                .noneMatch(deny -> Subjects.covers(deny.subject(), subject) && Subjects.matches(deny.queue(), queue));
+    private static List<String> wellFormed(Stream<String> entries) {
+        return entries.filter(entry -> Stream.of(entry.strip().split("\\s+", 2)).allMatch(Subjects::isValid))
+                .toList();
     }
 
-    /** Whether remote members of a queue group may receive a message with this subject. */
-    boolean maySendToQueue(byte[] buffer, int offset, int length, byte[] queue) {
-        for (QueueDeny deny : deniedGroups) {
-            byte[] filter = deny.subject();
-            if (Subjects.matches(filter, 0, filter.length, buffer, offset, length)
-                    && Subjects.matches(deny.queue(), queue)) {
-                return false;
-            }
+    /** Whether both sides have the same JetStream. */
+    boolean sharesJetStream() {
+        return !shared.hasSubscribeDeny();
+    }
+
+    private boolean isShared(byte[] b, int off, int len) {
+        return b[off] != '$' || shared.mayReceive(b, off, len, null);
+    }
+
+    /** A leaf node with an empty default_js_domain sends JetStream API requests to its hub on purpose. */
+    private boolean dropsUnshared() {
+        return isHub || account.isSystem();
+    }
+
+    // ---- outbound ----
+
+    /** Whether the remote server must know that it may not subscribe. It need not know the aliases, and wildcards are filtered per message. */
+    boolean forbidsSubscription(byte[] subject) {
+        int length = subject.length;
+        return Subjects.isLiteral(subject, 0, length)
+                && !(isShared(subject, 0, length) && out.mayForwardAsNamed(subject, 0, length));
+    }
+
+    /** Whether a message may be sent, if only to some queue group. */
+    boolean maySend(Message message) {
+        byte[] b = message.subjectBuffer();
+        int off = message.subjectOffset();
+        int len = message.subjectLength();
+        return isShared(b, off, len) && out.mayForwardAsNamed(b, off, len) && out.mayReceive(b, off, len, null);
+    }
+
+    /** Whether a message may be sent to plain subscriptions, or to one of these queue groups. */
+    boolean maySend(Message message, QueueNames queues) {
+        return isShared(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                && passesForAny(out, message, queues);
+    }
+
+    boolean maySendToQueue(Message message, byte[] queue) {
+        return passes(out, message, queue);
+    }
+
+    /**
+     * Whether a consumer's message is denied by the subject that it is stored under, as it would be to a client of the user. The lists of a remote
+     * hold only for topics, and none holds for a mirror or source: subjects are often kept from crossing just because a stream brings them over.
+     */
+    boolean withholds(Message delivery, byte @Nullable [] queue) {
+        if (!out.hasSubscribeDeny() || !delivery.isShownAsAnother()) {
+            return false;
         }
-        return true;
+        byte[] b = delivery.shownBuffer();
+        int off = delivery.shownOffset();
+        int len = delivery.shownLength();
+        return (out.deniesTopic(b, off, len) || (user != null && !user.mayReceive(b, off, len, queue)))
+                && !ServerSubjects.isInboxOfStream(
+                        delivery.subjectBuffer(), delivery.subjectOffset(), delivery.subjectLength());
     }
 
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** Records that {@code message} is sent to the remote side, which may then respond to it. */
+    /** Records that {@code message} is sent to the remote server, which may then respond to it. */
     void sending(Message message) {
         if (responses != null && message.hasReply()) {
             responses.allow(message.buffer(), message.replyOffset(), message.replyLength());
         }
     }
 
-    /** Whether a message may be received from the remote side, not counting response permissions. */
-    boolean mayReceive(byte[] buffer, int offset, int length) {
-        return (isOpen && buffer[offset] != '$') || in.passes(buffer, offset, length);
+    // ---- inbound ----
+
+    /** Whether the hub may have messages for a local subscription. */
+    boolean mayAsk(byte[] subject, byte @Nullable [] queue) {
+        return in.maySubscribeToPartOf(subject, queue) && shared.maySubscribeToPartOf(subject, null);
     }
 
-    /** Whether an inbound message is a permitted response; if so, uses up one response of the permit. */
-    boolean takesAsResponse(byte[] buffer, int offset, int length) {
-        return responses != null && responses.use(buffer, offset, length);
+    /** Whether the remote server may publish to the subject here. Acks, and replies to other accounts, need no entry in an allow list. */
+    boolean mayReceive(byte[] b, int off, int len) {
+        if (ServerSubjects.isAckOrServiceReply(b, off, len)) {
+            return in.mayReceive(b, off, len, null);
+        }
+        return (!dropsUnshared() || isShared(b, off, len))
+                && (user == null ? in.mayForward(b, off, len, null) : user.mayPublish(b, off, len));
+    }
+
+    /** What becomes of a message that has arrived for these queue groups. Uses up a response permit if it needs one. */
+    Arrival judge(Message message, QueueNames queues) {
+        byte[] b = message.subjectBuffer();
+        int off = message.subjectOffset();
+        int len = message.subjectLength();
+        if (mayReceive(b, off, len)) {
+            return Arrival.TAKEN;
+        }
+        if (responses != null && responses.use(b, off, len)) {
+            return IndirectPublishing.isResponse(account, message) ? Arrival.TAKEN : Arrival.DENIED;
+        }
+        if (dropsUnshared() && !isShared(b, off, len)) {
+            return Arrival.FILTERED;
+        }
+        if (user == null && passesForAny(in, message, queues)) {
+            return Arrival.FOR_GROUPS_ONLY;
+        }
+        boolean isListed = user == null ? in.mayForwardAsNamed(b, off, len) : user.mayPublishAsNamed(b, off, len);
+        if (in.deniesTopic(b, off, len) || (isHub && !isListed)) {
+            return Arrival.FILTERED;
+        }
+        return isListed || b[off] == '$' || ServerSubjects.isAckOrServiceReply(b, off, len)
+                ? Arrival.DENIED
+                : Arrival.VIOLATION;
     }
 
     /** Whether {@code message} may be responded to. Replicas trust anything that a server of their cluster publishes, even a response. */
     boolean mayAnswer(Message message) {
-        return !isSystem
+        return !account.isSystem()
                 || !message.hasReply()
-                || WITHOUT_REPLICAS.passes(message.buffer(), message.replyOffset(), message.replyLength());
+                || WITHOUT_REPLICAS.mayReceive(message.buffer(), message.replyOffset(), message.replyLength(), null);
     }
 
-    /** Whether the hub may have messages for a local subscription to {@code subject}. */
-    boolean mayAsk(String subject) {
-        return in.passesPartOf(bytes(subject));
+    private static boolean passesForAny(Permissions direction, Message message, QueueNames queues) {
+        boolean passes = passes(direction, message, null);
+        for (int i = 0; i < queues.count() && !passes; i++) {
+            passes = passes(direction, message, queues.name(i));
+        }
+        return passes;
     }
 
-    /**
-     * The subjects that may pass in one direction. The rules may come from the other server, and may name queue groups: an entry that is not a
-     * plain subject matches no message. Immutable.
-     */
-    private static final class SubjectGate {
-        /** Null if all subjects are allowed. */
-        private final byte @Nullable [][] allowed;
+    private static boolean passes(Permissions direction, Message message, byte @Nullable [] queue) {
+        return direction.mayForward(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), queue);
+    }
 
-        private final byte[][] denied;
-
-        private SubjectGate(@Nullable List<String> allowed, Stream<String> denied) {
-            this.allowed = allowed == null ? null : filters(allowed.stream());
-            this.denied = filters(BrokerApiDenials.addedTo(denied.toList()).stream());
-        }
-
-        /** Allows what {@code rules} allow, except {@code denied}. */
-        static SubjectGate of(SubjectRules rules, List<String> denied) {
-            return new SubjectGate(rules.allow(), Stream.concat(rules.deny().stream(), denied.stream()));
-        }
-
-        /** Allows everything except {@code denied}. */
-        static SubjectGate without(List<String> denied) {
-            return new SubjectGate(null, denied.stream());
-        }
-
-        /** Allows nothing. */
-        static SubjectGate closed() {
-            return new SubjectGate(List.of(), Stream.empty());
-        }
-
-        private static byte[][] filters(Stream<String> entries) {
-            return entries.filter(Subjects::isValid)
-                    .map(entry -> entry.getBytes(StandardCharsets.UTF_8))
-                    .toArray(byte[][]::new);
-        }
-
-        /** Whether a message with this subject passes. */
-        boolean passes(byte[] buffer, int offset, int length) {
-            return (allowed == null || matches(allowed, buffer, offset, length))
-                    && !matches(denied, buffer, offset, length);
-        }
-
-        private static boolean matches(byte[][] filters, byte[] buffer, int offset, int length) {
-            for (byte[] filter : filters) {
-                if (Subjects.matches(filter, 0, filter.length, buffer, offset, length)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        /** Whether a subscription to {@code subject} matches any subject that passes. */
-        boolean passesPartOf(byte[] subject) {
-            return (allowed == null || Stream.of(allowed).anyMatch(filter -> Subjects.collides(filter, subject)))
-                    && Stream.of(denied).noneMatch(filter -> Subjects.covers(filter, subject));
-        }
+    /** What becomes of an inbound message. */
+    enum Arrival {
+        TAKEN,
+        /** The allow list has its subject only for a queue group. */
+        FOR_GROUPS_ONLY,
+        /** It is dropped, as the remote server would have done if it had known. */
+        FILTERED,
+        /** It is dropped and reported. */
+        DENIED,
+        /** The remote server has ignored its permissions, and is disconnected. */
+        VIOLATION
     }
 }

@@ -7,7 +7,6 @@ import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerLogin;
-import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -169,8 +168,6 @@ final class SolicitedLeafNode extends LeafNode {
             return;
         }
         LeafRemoteOptions options = remote.options();
-        SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
-        SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
         JetStreamExtension extension = nodes.extension();
         List<String> apart =
                 extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
@@ -183,7 +180,7 @@ final class SolicitedLeafNode extends LeafNode {
                 said.text("remote_account"),
                 !options.hub(),
                 options.isolates() || nodes.options().isolates(),
-                new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
+                LeafRules.ofSolicited(said, options, apart, remote.account())));
         refresh(); // it missed any change made before it was registered as established
     }
 

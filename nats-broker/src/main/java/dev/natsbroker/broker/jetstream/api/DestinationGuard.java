@@ -178,7 +178,9 @@ record DestinationGuard(ApiRequest request) {
 
     private Stream<Permissions> permissions(PermissionsHeader header) {
         String text = request.header(header.headerName());
-        return text == null ? Stream.empty() : Stream.of(PermissionsHeader.parse(text));
+        return text == null
+                ? Stream.empty()
+                : Stream.of(PermissionsHeader.parse(text).in(account().aliases()));
     }
 
     private boolean isOfOtherAccount() {

@@ -116,7 +116,7 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
     private CompletableFuture<Void> admitDefault(ApiRequest request, StreamConfig stream) {
         String filter = Objects.requireNonNull(DeadLetterRules.filterOf(stream.metadata(), stream.name(), ""));
         return rightsOf(request).thenAccept(known -> {
-            if (!known.cover(filter)) {
+            if (!mayPublish(known, request, filter)) {
                 throw Extensions.rejection(
                         Extensions.DEAD_LETTER,
                         "an earlier release has stored the stream's default, so its first consumer "
@@ -131,11 +131,16 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
             return ADMITTED;
         }
         return rightsOf(request).thenAccept(known -> {
-            if (!known.cover(redrive.unverified())) {
+            if (!mayPublish(known, request, redrive.unverified())) {
                 throw Redrives.rejection(
                         400, RedriveApi.RedriveRequest.UNVERIFIED + ' ' + lacksPermission(redrive.unverified()));
             }
         });
+    }
+
+    private static boolean mayPublish(PublishRights rights, ApiRequest request, String filter) {
+        return rights.cover(filter)
+                && request.account().core().aliases().behind(filter).stream().noneMatch(rights::denyPartOf);
     }
 
     private static String lacksPermission(String filter) {
@@ -172,7 +177,7 @@ record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<Me
         DeadLetterRules.requireNoLoop(
                 filter, stream, admin.streams(request.account()).all());
         return rights.get().thenAccept(known -> {
-            if (!known.cover(filter)) {
+            if (!mayPublish(known, request, filter)) {
                 throw Extensions.rejection(Extensions.DEAD_LETTER, lacksPermission(filter));
             }
         });

@@ -249,6 +249,10 @@ public final class ClusterMember implements MetaGroup.Listener {
         StreamRecord stream = cluster.catalog().find(key);
         if (account != null) {
             account.core()
+                    .describeStream(
+                            key.name(),
+                            stream == null ? Map.of() : stream.config().metadata());
+            account.core()
                     .captured()
                     .ofStream(
                             key.name(),

@@ -18,7 +18,11 @@ public record PublishRights(List<String> allow, List<String> deny) {
 
     /** Whether every subject that matches {@code filter} is allowed. */
     public boolean cover(String filter) {
-        return allow.stream().anyMatch(allowed -> Subjects.covers(allowed, filter))
-                && deny.stream().noneMatch(denied -> Subjects.collides(denied, filter));
+        return allow.stream().anyMatch(allowed -> Subjects.covers(allowed, filter)) && !denyPartOf(filter);
+    }
+
+    /** Whether any subject that matches {@code filter} is denied. */
+    public boolean denyPartOf(String filter) {
+        return deny.stream().anyMatch(denied -> Subjects.collides(denied, filter));
     }
 }

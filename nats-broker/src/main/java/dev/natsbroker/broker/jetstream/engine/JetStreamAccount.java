@@ -250,15 +250,20 @@ public final class JetStreamAccount {
     }
 
     /** In a cluster, the catalog tells the account the subjects of all streams instead. */
-    void captures(String stream, List<String> subjects, boolean allowsSchedules) {
+    void captures(String stream, List<String> subjects, boolean allowsSchedules, Map<String, String> metadata) {
         if (!context.isClustered()) {
+            account.describeStream(stream, metadata);
             account.captured().ofStream(stream, subjects, allowsSchedules);
         }
     }
 
     void register(StreamEntry entry) {
         streams.put(entry.name(), entry);
-        captures(entry.name(), entry.config().subjects(), entry.config().allowMsgSchedules());
+        captures(
+                entry.name(),
+                entry.config().subjects(),
+                entry.config().allowMsgSchedules(),
+                entry.config().metadata());
         reserve(entry.config(), 0);
     }
 
@@ -326,7 +331,7 @@ public final class JetStreamAccount {
 
     void forget(StreamEntry entry) {
         if (streams.remove(entry.name(), entry)) {
-            captures(entry.name(), List.of(), false);
+            captures(entry.name(), List.of(), false, Map.of());
             reserve(entry.config().toBuilder().maxBytes(0).build(), AccountResources.reservationOf(entry.config()));
         }
     }

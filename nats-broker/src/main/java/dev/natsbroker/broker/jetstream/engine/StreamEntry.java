@@ -78,7 +78,7 @@ public final class StreamEntry {
     void config(StreamConfig decided) {
         this.subjects = SubjectSet.of(decided.subjects());
         this.config = decided;
-        account.captures(name, decided.subjects(), decided.allowMsgSchedules());
+        account.captures(name, decided.subjects(), decided.allowMsgSchedules(), decided.metadata());
     }
 
     /** Whether the creation of the stream has failed. */

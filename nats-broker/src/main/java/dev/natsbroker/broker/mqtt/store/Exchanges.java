@@ -135,7 +135,8 @@ final class Exchanges {
     /** A published message also reaches the streams behind leaf node connections, and an error does not name its domain. */
     private boolean mayBeOfAnotherDomain(Exchange<?> exchange, RuntimeException failure) {
         LeafNodeOptions leafNodes = loop.options().leafNodes();
-        return StoreException.is(failure, StoreException.Kind.QUOTA)
+        return (StoreException.is(failure, StoreException.Kind.QUOTA)
+                        || StoreException.is(failure, StoreException.Kind.DENIED))
                 && exchange.subject.startsWith("$MQTT.")
                 && (leafNodes.port() != 0 || !leafNodes.remotes().isEmpty());
     }

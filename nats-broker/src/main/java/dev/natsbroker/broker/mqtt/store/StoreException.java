@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 public final class StoreException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
+    private static final int FORBIDDEN = 403;
 
     /** What a caller can do about it. */
     public enum Kind {
@@ -22,6 +23,8 @@ public final class StoreException extends RuntimeException {
         CONFLICT,
         /** A limit is reached. */
         QUOTA,
+        /** The leaf node connection to the stream denies the topic. */
+        DENIED,
         /** Any other error. */
         REJECTED
     }
@@ -47,7 +50,8 @@ public final class StoreException extends RuntimeException {
                 .map(StoreException::kindOf)
                 .orElse(Kind.REJECTED);
         return new StoreException(
-                kind, subject + ": " + error.path("description").asString("") + " (" + code + ")");
+                kind == Kind.QUOTA && error.path("code").asInt(0) == FORBIDDEN ? Kind.DENIED : kind,
+                subject + ": " + error.path("description").asString("") + " (" + code + ")");
     }
 
     private static Kind kindOf(JetStreamError error) {

@@ -54,6 +54,7 @@ final class AccountSetup {
             system.configure(AccountLimits.NONE, tableOf(DomainMappings.of(options, system.name()), options, random));
         }
         for (Account known : accounts.all()) {
+            known.aliases().ofDomains(DomainMappings.domainsOf(options, known.name()));
             boolean kept = known == accounts.defaultAccount()
                     || known.isSystem()
                     || options.accounts().containsKey(known.name());

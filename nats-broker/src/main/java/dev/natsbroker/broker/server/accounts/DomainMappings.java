@@ -5,7 +5,9 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /** The mappings by which the JetStream of a domain is reached. */
@@ -31,11 +33,25 @@ public final class DomainMappings {
                                 && options.leafNodes().remotes().isEmpty())) {
             forEachSubject(own, (prefixed, plain) -> mappings.add(MappingOptions.of(prefixed, plain)));
         }
-        String other = jetStream.defaultDomains().getOrDefault(account, "");
-        if (!other.isEmpty() && options.jetStreamOf(account) == null) {
+        String other = defaultOf(options, account);
+        if (!other.isEmpty()) {
             forEachSubject(other, (prefixed, plain) -> mappings.add(MappingOptions.of(plain, prefixed)));
         }
         return mappings;
+    }
+
+    /** The domains whose API is the same to an account as that without a domain. */
+    static List<String> domainsOf(BrokerOptions options, String account) {
+        String own = Objects.requireNonNullElse(options.jetStream().domain(), "");
+        return Stream.of(own, defaultOf(options, account))
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
+    private static String defaultOf(BrokerOptions options, String account) {
+        return options.jetStreamOf(account) == null
+                ? options.jetStream().defaultDomains().getOrDefault(account, "")
+                : "";
     }
 
     private static void forEachSubject(String domain, BiConsumer<String, String> prefixedAndPlain) {

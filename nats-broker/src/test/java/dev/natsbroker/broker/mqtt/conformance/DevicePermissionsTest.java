@@ -240,4 +240,19 @@ class DevicePermissionsTest extends MqttWire {
 
         assertThat(device.publish(ack, "", 1)).isEqualTo(NOT_AUTHORIZED);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$JS/API/STREAM/DELETE/ORDERS", "$JS/FC/ORDERS/worker/x", "$KV/vault/key"})
+    void shouldNeitherNameNorAnswerAResponseTopicOfTheServer(String topic) {
+        start("", users("publish: ask, subscribe: lamp, allow_responses: true"));
+        MqttTestClient device = subscribed(login(V5, "device"), "lamp", 1);
+        publish(V5, message("lamp", "?").qos(1).with(RESPONSE_TOPIC, topic));
+        device.receive();
+
+        assertThat(device.publish(topic, "", 1)).isEqualTo(NOT_AUTHORIZED);
+        assertThat(device.publish(message("ask", "?").qos(1).with(RESPONSE_TOPIC, topic)))
+                .isEqualTo(NOT_AUTHORIZED);
+        assertThat(device.publish(message("ask", "?").qos(1).with(RESPONSE_TOPIC, "third/party")))
+                .isZero();
+    }
 }
