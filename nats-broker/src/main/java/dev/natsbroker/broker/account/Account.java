@@ -9,6 +9,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.MappingTable;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,7 @@ public final class Account {
     private volatile @Nullable TraceOptions tracing;
     private volatile @Nullable PermissionOptions refused;
     private volatile @Nullable ResponseWatcher responseWatcher;
+    private volatile byte @Nullable [] partitionGroups;
     private volatile boolean removed;
 
     /** An account that belongs to no broker. */
@@ -116,6 +118,22 @@ public final class Account {
     /** The connection limits of the account. */
     public AccountLimits limits() {
         return limits;
+    }
+
+    /** Sets how the names of the {@link dev.natsbroker.broker.message.PartitionGroups} begin that this server joins; null if it joins none. */
+    public void partitionGroups(byte @Nullable [] prefix) {
+        partitionGroups = prefix;
+    }
+
+    /** Whether this server passes publishes to their partitions. */
+    public boolean routesToPartitions() {
+        return partitionGroups != null;
+    }
+
+    /** Whether this server is a member of the group, or will be when it learns of the stream. */
+    public boolean joinsPartitionGroup(byte[] queue) {
+        byte[] prefix = partitionGroups;
+        return prefix != null && Arrays.mismatch(queue, prefix) == prefix.length;
     }
 
     /** The subject mappings, or null if there are none. */

@@ -70,6 +70,11 @@ public final class CapturedSubjects {
         }
     }
 
+    /** Whether a stream with this name exists, and has subjects. */
+    public boolean hasStream(String name) {
+        return byStream.containsKey(name);
+    }
+
     /** Replaces all stream imports. */
     public void ofStreamImports(List<StreamImport> now) {
         changing.lock();

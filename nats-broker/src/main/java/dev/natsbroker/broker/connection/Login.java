@@ -19,6 +19,7 @@ import dev.natsbroker.broker.auth.UserLimits;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -30,6 +31,7 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.VerifiedSender;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.SystemQueue;
 import java.util.Base64;
@@ -385,7 +387,10 @@ public final class Login implements Authentication.Peer {
     /** Whether the permissions allow this subscription. */
     public boolean maySubscribe(byte[] subject, byte @Nullable [] queue) {
         Permissions granted = permissions;
-        return !SystemQueue.isNamedBy(queue) && (granted == null || granted.maySubscribe(subject, queue));
+        return !SystemQueue.isNamedBy(queue)
+                && !PartitionGroups.contain(queue)
+                && !RoutedSubjects.contain(subject, 0, subject.length)
+                && (granted == null || granted.maySubscribe(subject, queue));
     }
 
     /** Applies the account's mappings, like {@link Router#map}. A denied subject keeps the name of its domain, so that it is then refused. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.subject.RoutedSubjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -23,6 +24,7 @@ final class ReservedSubjects {
                 && (subject[offset] == '_' || subject[offset] == '$')
                 && (startsWith(subject, offset, length, GATEWAY_REPLY)
                         || startsWith(subject, offset, length, REPLICATION)
+                        || RoutedSubjects.contain(subject, offset, length)
                         || (startsWith(subject, offset, length, RAFT_GROUP) && !account.isSystem()));
     }
 

@@ -8,6 +8,11 @@ public interface AwaitedSink extends MessageSink {
     /** Whether the receiver is expected to subscribe soon. */
     boolean isAwaited();
 
+    /** Whether publishers are slowed down before the space for waiting messages runs out. */
+    default boolean stallsPublishers() {
+        return false;
+    }
+
     /** The time on the receiver's monotonic clock. */
     long nanoTime();
 

@@ -15,6 +15,9 @@ public final class MessageSource {
     /** This server, forwarding a request or response of another account; stream imports of third accounts do not receive it. */
     public static final MessageSource SERVICE_IMPORT = new MessageSource(ConnectionKind.SYSTEM, null);
 
+    /** This server, passing a publish to its partition. */
+    public static final MessageSource PARTITIONING = new MessageSource(ConnectionKind.SYSTEM, null);
+
     /** The length of the {@link #hidesReply() hidden} gateway prefix of a reply subject: {@code _GR_.<cluster>.<server>.} */
     public static final int HIDDEN_REPLY_LENGTH = 19;
 
@@ -27,6 +30,10 @@ public final class MessageSource {
     private int retryHops;
     private boolean isImportedElsewhere;
     private boolean wantsNoResponders = true;
+
+    /** Saves {@link SuccessorMarks#of} an allocation. */
+    @Nullable
+    SuccessorMarks lastMarks;
 
     private MessageSource(
             ConnectionKind kind, @Nullable MessageSink skipped, @Nullable QueueNames queues, boolean isHub) {

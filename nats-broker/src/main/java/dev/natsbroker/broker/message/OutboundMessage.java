@@ -50,6 +50,15 @@ public final class OutboundMessage {
         return to(subject, 0, subject.length);
     }
 
+    /** Begins a message that is routed to {@code subject} behind {@code prefix}. */
+    public OutboundMessage to(byte[] prefix, byte[] subject, int offset, int subjectSize) {
+        to(prefix).put(subject, offset, subjectSize);
+        subjectLength = length;
+        tailOffset = length;
+        replyOffset = length;
+        return this;
+    }
+
     /** Begins a message with the subjects and the reply subject of {@code other}. */
     public OutboundMessage addressedLike(Message other) {
         to(other.subjectBuffer(), other.subjectOffset(), other.subjectLength());

@@ -31,6 +31,11 @@ public interface Publisher {
     /** Whether {@code subject} has a subscriber. */
     boolean hasInterest(byte[] subject, int offset, int length);
 
+    /** Like {@link #hasInterest(byte[], int, int)}, without the partitioned streams that have the subject. */
+    default boolean hasInterestBesidePartitions(byte[] subject, int offset, int length) {
+        return hasInterest(subject, offset, length);
+    }
+
     /** Whether a member of queue group {@code queue} subscribes to {@code subject}. */
     boolean hasInterest(byte[] subject, byte[] queue);
 

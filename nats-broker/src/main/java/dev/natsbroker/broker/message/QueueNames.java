@@ -24,7 +24,10 @@ public final class QueueNames {
 
     /** Whether servers use the group among themselves, so that no administrator would list it. */
     public static boolean isOfServers(byte[] queue) {
-        return isImportGroup(queue) || SuccessorMarks.isGroup(queue) || SystemQueue.isNamedBy(queue);
+        return isImportGroup(queue)
+                || SuccessorMarks.isGroup(queue)
+                || PartitionGroups.contain(queue)
+                || SystemQueue.isNamedBy(queue);
     }
 
     /** Removes all names. */

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.message;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The protocol has no field for that. So the successor joins a {@linkplain #group queue group} on the stream's subjects, and a server that
  * sends a publish to it adds a mark to the queue names of every copy. A server that does not know the mark takes it for a group without members.
- * Immutable.
+ *
+ * <p>The {@linkplain PartitionGroups partitions} of a stream succeed it in the same way. Immutable.
  */
 public final class SuccessorMarks {
     private static final String GROUP = "$JS.SUCCESSOR.";
@@ -24,10 +25,10 @@ public final class SuccessorMarks {
     private static final byte[] WITHIN_CLUSTER_BYTES = bytes(WITHIN_CLUSTER);
     private static final byte[] MARK_BYTES = bytes(MARK);
 
-    private final List<String> groups;
+    private final List<byte[]> marks;
 
-    private SuccessorMarks(List<String> groups) {
-        this.groups = groups;
+    private SuccessorMarks(List<byte[]> marks) {
+        this.marks = marks;
     }
 
     /**
@@ -61,30 +62,73 @@ public final class SuccessorMarks {
         for (int i = 0; names != null && i < names.count(); i++) {
             byte[] name = names.name(i);
             if (startsWith(name, MARK_BYTES)) {
-                marks = adding(marks, Arrays.copyOfRange(name, MARK_BYTES.length, name.length));
+                marks = marks == null ? single(name, source) : marks.with(name.clone());
             }
         }
         return marks;
     }
 
+    /** The publishes to a partitioned stream have the same mark for as long as it exists. */
+    private static SuccessorMarks single(byte[] mark, MessageSource source) {
+        SuccessorMarks last = source.lastMarks;
+        if (last == null || !last.has(mark)) {
+            last = new SuccessorMarks(List.of(mark.clone()));
+            source.lastMarks = last;
+        }
+        return last;
+    }
+
     /** Returns {@code marks}, which may be none, with the one for {@code group}. */
     public static SuccessorMarks adding(@Nullable SuccessorMarks marks, byte[] group) {
-        List<String> groups = new ArrayList<>(marks == null ? List.of() : marks.groups);
-        String name = new String(group, StandardCharsets.ISO_8859_1);
-        if (!groups.contains(name)) {
-            groups.add(name);
+        byte[] mark = bytes(MARK + new String(group, StandardCharsets.ISO_8859_1));
+        return marks == null ? new SuccessorMarks(List.of(mark)) : marks.with(mark);
+    }
+
+    /** Returns these marks together with {@code others}, which may be none. */
+    public SuccessorMarks and(@Nullable SuccessorMarks others) {
+        SuccessorMarks all = this;
+        for (int i = 0; others != null && i < others.marks.size(); i++) {
+            all = all.with(others.marks.get(i));
         }
-        return new SuccessorMarks(groups);
+        return all;
+    }
+
+    private SuccessorMarks with(byte[] mark) {
+        return has(mark)
+                ? this
+                : new SuccessorMarks(
+                        Stream.concat(marks.stream(), Stream.of(mark)).toList());
+    }
+
+    private boolean has(byte[] mark) {
+        for (int i = 0; i < marks.size(); i++) {
+            if (Arrays.equals(marks.get(i), mark)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether {@code others}, which may be none, have one of these marks. */
+    public boolean areAmong(@Nullable SuccessorMarks others) {
+        for (int i = 0; others != null && i < marks.size(); i++) {
+            if (others.has(marks.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the publish has been sent to the successor that has joined {@code group}. */
     public boolean include(@Nullable String group) {
-        return groups.contains(group);
+        return group != null && has(bytes(MARK + group));
     }
 
     /** Adds the marks to the queue names of a copy for another server. */
     public void addTo(QueueNames queues) {
-        groups.forEach(group -> queues.add(bytes(MARK + group)));
+        for (int i = 0; i < marks.size(); i++) {
+            queues.add(marks.get(i));
+        }
     }
 
     private static boolean startsWith(byte[] name, byte[] prefix) {

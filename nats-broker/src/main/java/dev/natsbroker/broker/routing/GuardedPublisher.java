@@ -42,6 +42,11 @@ public record GuardedPublisher(Publisher next, ApiGuard guard) implements Publis
     }
 
     @Override
+    public boolean hasInterestBesidePartitions(byte[] subject, int offset, int length) {
+        return next.hasInterestBesidePartitions(subject, offset, length);
+    }
+
+    @Override
     public boolean hasInterest(byte[] subject, byte[] queue) {
         return next.hasInterest(subject, queue);
     }

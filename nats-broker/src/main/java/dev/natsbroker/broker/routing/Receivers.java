@@ -7,12 +7,14 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.Matches;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The matches of a subject, with what routing asks about them. Immutable. */
 final class Receivers {
     private final Matches<Subscription> matches;
+    private final List<PartitionGroup> partitioned;
     private final boolean local;
     private final boolean imported;
     private final @Nullable LinkSink onlyLink;
@@ -20,7 +22,9 @@ final class Receivers {
 
     Receivers(Matches<Subscription> matches) {
         this.matches = matches;
-        this.local = all(matches, subscription -> subscription.isOfReceiver() && !isOfSuccessor(subscription));
+        this.partitioned = PartitionGroup.allIn(matches);
+        this.local = partitioned.isEmpty()
+                && all(matches, subscription -> subscription.isOfReceiver() && !isOfSuccessor(subscription));
         this.imported = !all(matches, subscription -> !isOfImporter(subscription.sink()));
         MessageSink only = matches.plainCount() == 1 && matches.groupCount() == 0
                 ? matches.plain(0).sink()
@@ -58,6 +62,11 @@ final class Receivers {
     /** The matching subscriptions. */
     Matches<Subscription> matches() {
         return matches;
+    }
+
+    /** The queue groups that stand for partitioned streams. */
+    List<PartitionGroup> partitioned() {
+        return partitioned;
     }
 
     /** Whether all receivers are in this account and on this server, and none needs {@link SuccessorMarks}. */

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.subject.IndexSearch;
 import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.SubjectIndex.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,6 +55,10 @@ final class RecentReceivers {
 
     Receivers find(Interest interest, byte[] bytes, int offset, int length) {
         List<Entry<Subscription>> found = interest.find(bytes, offset, length, search);
+        if (RoutedSubjects.contain(bytes, offset, length)) { // a wildcard has got the message under its own subject
+            found.removeIf(entry -> !RoutedSubjects.contain(
+                    entry.value().subject(), 0, entry.value().subject().length));
+        }
         Receivers known = recent.get(found);
         return known != null ? known : add(new ArrayList<>(found));
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.routing;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.DeliveryDenial;
@@ -7,6 +8,7 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.Subscription;
@@ -44,6 +46,7 @@ final class RemoteDelivery {
     private final DeliveryBatch batch;
     private final RandomGenerator random;
     private final RetryChoice retries;
+    private final PartitionDelivery partitions;
     /** Reused for each message; the first {@link #used} elements are in use. */
     private final List<Departure> departures = new ArrayList<>();
 
@@ -59,20 +62,43 @@ final class RemoteDelivery {
         this.router = router;
         this.batch = batch;
         this.random = random;
+        this.partitions = new PartitionDelivery(router);
         this.retries = new RetryChoice(batch, random);
     }
 
     /**
-     * Delivers to all {@code matches} that may receive from {@code source}.
+     * Delivers to all {@code receivers} that may receive from {@code source}.
      *
      * @return how many receivers accepted the message; another server counts as one
      */
-    int deliver(Message message, Matches<Subscription> matches, MessageSource source, @Nullable TracedDelivery tracer) {
-        taken = 0;
+    int deliver(
+            Message message,
+            Receivers receivers,
+            Account account,
+            MessageSource source,
+            @Nullable TracedDelivery tracer) {
+        Matches<Subscription> matches = receivers.matches();
+        List<PartitionGroup> partitioned = receivers.partitioned();
+        SuccessorMarks marks = marksOf(message, matches, source);
+        int routed = 0;
+        // These come first, because the way to a partition may reenter this object.
+        for (int i = 0; i < partitioned.size(); i++) {
+            PartitionGroup group = partitioned.get(i);
+            PartitionSink local = group.local;
+            if (group.hasRepublished(message, source)) {
+                marks = group.mark.and(marks);
+            } else if (local != null && group.isMeantBy(source) && local.takes(message)) {
+                marks = group.mark.and(marks);
+                routed += partitions.deliver(message, local, group.imported, source, tracer) ? 1 : 0;
+            }
+        }
+        taken = routed;
         if (traced != null || tracer != null) { // storing a reference incurs a GC write barrier
             traced = tracer;
         }
-        SuccessorMarks marks = marksOf(message, matches, source);
+        for (int i = 0; i < partitioned.size(); i++) {
+            marks = leaveToOtherServer(message, matches, partitioned.get(i), account, source, marks);
+        }
         for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
             if (marks == null) {
                 offerPlain(message, matches.plain(i), source);
@@ -83,7 +109,8 @@ final class RemoteDelivery {
         }
 
         for (int g = 0, n = matches.groupCount(); g < n; g++) {
-            if (source.isFor(matches.queue(g))) {
+            if (source.isFor(matches.queue(g))
+                    && (partitioned.isEmpty() || !PartitionGroups.contain(matches.queue(g)))) {
                 serveGroup(message, matches, g, source);
             }
         }
@@ -93,20 +120,57 @@ final class RemoteDelivery {
     }
 
     /** Delivers without tracing, with a fast path if the only receiver is one other server or account. */
-    int deliver(Message message, Receivers receivers, MessageSource source) {
+    int deliver(Message message, Receivers receivers, Account account, MessageSource source) {
         AccountBridge bridge = receivers.onlyBridge();
         if (bridge != null) {
             return bridge.cross(message, source, router, null);
         }
         LinkSink link = receivers.onlyLink();
+
         if (link == null || (message.isShownAsAnother() && link.kind() == ConnectionKind.LEAF)) {
-            return deliver(message, receivers.matches(), source, null);
+
+            return deliver(message, receivers, account, source, null);
         }
         boolean isTaken = link != source.skipped()
                 && link.takesFrom(source, false)
                 && link.forward(message, source, noQueues, batch);
         batch.flushIfWide();
         return isTaken ? 1 : 0;
+    }
+
+    /**
+     * Has another server find the partition, if this one cannot. It is always the same one, which keeps the order. A server that is about to
+     * join the group uses no other, for the same reason: until then, the stream without partitions still takes its publishes.
+     *
+     * @return the marks of the message
+     */
+    private @Nullable SuccessorMarks leaveToOtherServer(
+            Message message,
+            Matches<Subscription> matches,
+            PartitionGroup group,
+            Account account,
+            MessageSource source,
+            @Nullable SuccessorMarks marks) {
+        if (group.local != null
+                || !group.isMeantBy(source)
+                || group.hasRepublished(message, source)
+                || (account.joinsPartitionGroup(group.queue) && !group.mark.areAmong(marks))) {
+            return marks;
+        }
+        for (int distance = 0; distance < OUT_OF_REACH; distance++) {
+            for (int i = 0, n = matches.groupSize(group.index); i < n; i++) {
+                Subscription member = matches.member(group.index, i);
+                if (member.sink() instanceof LinkSink link
+                        && isCandidate(member, distance, message, source)
+                        && offerMember(message, member, matches, group.index, source)) {
+                    // Behind a leaf node connection, one server gets the only copy, and marks those that it makes.
+                    return link.kind() == ConnectionKind.LEAF || member.origin() != null
+                            ? marks
+                            : group.mark.and(marks);
+                }
+            }
+        }
+        return marks;
     }
 
     /** Forwards the message to other accounts. Must come last, because publishing there may reenter this object. */

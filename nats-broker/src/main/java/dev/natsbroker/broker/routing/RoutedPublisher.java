@@ -76,6 +76,11 @@ public final class RoutedPublisher implements Publisher {
     }
 
     @Override
+    public boolean hasInterestBesidePartitions(byte[] subject, int offset, int length) {
+        return Router.hasInterestBesidePartitions(subject, offset, length, matchCache);
+    }
+
+    @Override
     public boolean hasInterest(byte[] subject, byte[] queue) {
         return Router.hasInterest(subject, queue, matchCache);
     }

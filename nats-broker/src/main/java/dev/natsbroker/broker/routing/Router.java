@@ -170,6 +170,11 @@ public final class Router {
         return true;
     }
 
+    /** Tells the sender of a request that nobody has taken it. */
+    void answerNoResponders(Message request, MatchCache matchCache) {
+        unrouted.answerNoResponders(request, matchCache);
+    }
+
     /** Delivers to the present receivers. */
     int route(Message message, MatchCache matchCache, MessageSource source) {
         Receivers receivers =
@@ -178,10 +183,10 @@ public final class Router {
         if (source.isForGroupsOnly()
                 || (source == MessageSource.SERVICE_IMPORT && receivers.isImported())
                 || SuccessorMarks.of(source) != null) {
-            return remote.deliver(message, matches, source, null);
+            return remote.deliver(message, receivers, matchCache.account(), source, null);
         }
         if (!receivers.isLocal()) {
-            return remote.deliver(message, receivers, source);
+            return remote.deliver(message, receivers, matchCache.account(), source);
         }
         MessageSink skipped = source.skipped();
         int taken = 0;
@@ -209,7 +214,8 @@ public final class Router {
         long denials = batch.denials();
         int taken = remote.deliver(
                 message,
-                receivers.matches(),
+                receivers,
+                matchCache.account(),
                 source,
                 new TracedDelivery(trace, matchCache.account().name(), source, batch));
         return batch.denials() != denials && isWithheld(message, matchCache, source, taken) ? 0 : taken;
@@ -238,6 +244,12 @@ public final class Router {
     public static boolean hasInterest(byte[] subject, int offset, int length, MatchCache matchCache) {
         Matches<Subscription> matches = matchCache.find(subject, offset, length).matches();
         return matches.groupCount() > 0 || hasPlainListener(matches);
+    }
+
+    static boolean hasInterestBesidePartitions(byte[] subject, int offset, int length, MatchCache matchCache) {
+        Receivers receivers = matchCache.find(subject, offset, length);
+        return receivers.matches().groupCount() > receivers.partitioned().size()
+                || hasPlainListener(receivers.matches());
     }
 
     private static boolean hasPlainListener(Matches<Subscription> matches) {

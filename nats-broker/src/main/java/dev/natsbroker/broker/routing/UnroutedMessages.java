@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class UnroutedMessages {
     /** The approximate memory of the objects that hold one message. */
     private static final int OVERHEAD_BYTES = 384;
 
+    private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NOTHING = {};
 
@@ -78,19 +80,24 @@ final class UnroutedMessages {
         queues.computeIfAbsent(receiver, same -> new ArrayDeque<>())
                 .add(new Waiting(copy, matchCache, source, deadline));
         bytes += sizeOf(copy);
+        if (bytes > BYTES_MAX / 4 && receiver.stallsPublishers()) {
+            router.batch().askToStall(STALL_NANOS_MAX * bytes / BYTES_MAX);
+        }
         return true;
     }
 
     /** A message from another server is meant for certain receivers only, and cannot be routed anew. */
     private static @Nullable AwaitedSink receiverOf(Message message, MatchCache matchCache, MessageSource source) {
-        return source.kind() == ConnectionKind.CLIENT || source == MessageSource.SERVICE_IMPORT
-                ? matchCache.awaitedFor(message)
-                : null;
+        return source.kind() == ConnectionKind.CLIENT || isPassedOn(source) ? matchCache.awaitedFor(message) : null;
     }
 
     /** The requests with which this server stores MQTT messages have no origin. */
     private static boolean isRequestOfClient(Message message, MessageSource source) {
-        return message.hasReply() && (message.origin() != null || source == MessageSource.SERVICE_IMPORT);
+        return message.hasReply() && (message.origin() != null || isPassedOn(source));
+    }
+
+    private static boolean isPassedOn(MessageSource source) {
+        return source == MessageSource.SERVICE_IMPORT || source == MessageSource.PARTITIONING;
     }
 
     private static int sizeOf(Message message) {
@@ -145,7 +152,7 @@ final class UnroutedMessages {
         }
     }
 
-    private void answerNoResponders(Message request, MatchCache matchCache) {
+    void answerNoResponders(Message request, MatchCache matchCache) {
         if (request.hasReply()) {
             OutboundMessage status = new OutboundMessage()
                     .to(request.buffer(), request.replyOffset(), request.replyLength())

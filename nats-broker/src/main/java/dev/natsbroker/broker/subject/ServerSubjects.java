@@ -14,7 +14,7 @@ public final class ServerSubjects {
     private static final byte[] GATEWAY_REPLY = ascii("_GR_.");
     private static final int GATEWAY_PREFIX_LENGTH = "_GR_.cccccc.ssssss.".length();
 
-    private static final byte[][] COMMANDS = allOf("$JS.ACK.", "$JS.FC.", "$SYS.REQ.");
+    private static final byte[][] COMMANDS = allOf("$JS.ACK.", "$JS.FC.", "$SYS.REQ.", RoutedSubjects.PREFIX);
     private static final byte[][] SERVICES = allOf("$JS.", "$BROKER.", "$SYS.");
     private static final byte[][] STORES = allOf("$KV.", "$O.", "$MQTT.");
     private static final byte[][] DETOURS = allOf("_GR_.", "_R_.");

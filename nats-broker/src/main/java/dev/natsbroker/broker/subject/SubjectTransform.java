@@ -37,10 +37,21 @@ public final class SubjectTransform {
         if (destination.equals(">") && wildcards.length == 0) {
             return Subjects.bytes(source).length - 1;
         }
+        return destination.equals(asDestination(source)) && !source.matches(".*[{$].*") ? 0 : -1;
+    }
+
+    private static String asDestination(String source) {
+        String[] tokens = source.split("\\.", -1);
+        int[] wildcards = wildcardsOf(tokens);
         for (int i = 0; i < wildcards.length; i++) {
             tokens[wildcards[i]] = "{{wildcard(" + (i + 1) + ")}}";
         }
-        return destination.equals(String.join(".", tokens)) && !source.matches(".*[{$].*") ? 0 : -1;
+        return String.join(".", tokens);
+    }
+
+    /** Whether its destination repeats its source. */
+    public boolean changesNothing() {
+        return destinationText.equals(asDestination(sourceText));
     }
 
     /** If it does no more than remove a literal prefix, the length of that, which may be 0; otherwise -1. Such a transform needs no copy. */

@@ -160,6 +160,7 @@ final class PackageTable {
                 "jetstream.stream",
                 "jetstream.stream.core",
                 "jetstream.peer");
+        streamRow("jetstream.partition", "account", "routing");
         streamRow("jetstream.engine.limits", "jetstream.stream.core");
         streamRow("jetstream.engine.legacy", "jetstream.engine.storage");
         streamRow(
@@ -195,6 +196,7 @@ final class PackageTable {
                         "jetstream.store.file.segment",
                         "jetstream.store.file.lsm",
                         "jetstream.store.memory",
+                        "jetstream.partition",
                         "account",
                         "routing"));
         row("jetstream.peer", "replication", "jetstream.model", "json", "runtime");
@@ -235,6 +237,7 @@ final class PackageTable {
                 "jetstream.group",
                 "jetstream.meta",
                 "jetstream.move",
+                "jetstream.partition",
                 "jetstream.takeover",
                 "jetstream.takeover.format",
                 "jetstream.stream",

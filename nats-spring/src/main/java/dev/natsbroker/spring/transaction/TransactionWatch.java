@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.transaction;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -53,13 +53,13 @@ public final class TransactionWatch implements AutoCloseable {
     }
 
     /** Also watches the tasks that the calling thread gives to others, which {@link #contradicts} needs. */
-public static TransactionWatch openWithTasks() {
-TransactionWatch watch = open();
-watch.elsewhere.followTasks();
-return watch;
-}
+    public static TransactionWatch openWithTasks() {
+        TransactionWatch watch = open();
+        watch.elsewhere.followTasks();
+        return watch;
+    }
 
-/** Tells the calling thread's watch that the work goes on in other threads. */
+    /** Tells the calling thread's watch that the work goes on in other threads. */
     public static void noteAsynchronous() {
         TransactionWatch watch = CURRENT.get();
         if (watch != null) {
@@ -105,10 +105,10 @@ return watch;
             return true; // the exception has passed through that transaction
         }
         if (hasRolledBack || (isAsynchronous && elsewhere.haveRolledBackReactively())) {
-return commits + elsewhere.commits() < done;
-}
-Set<String> tasks = OtherThreads.tasksOf(exception, causes);
-return elsewhere.haveRolledBack(tasks) && commits + elsewhere.commitsOf(tasks) < done;
+            return commits + elsewhere.commits() < done;
+        }
+        Set<String> tasks = OtherThreads.tasksOf(exception, causes);
+        return elsewhere.haveRolledBack(tasks) && commits + elsewhere.commitsOf(tasks) < done;
     }
 
     private void count(boolean committed, boolean isNested) {
@@ -124,7 +124,7 @@ return elsewhere.haveRolledBack(tasks) && commits + elsewhere.commitsOf(tasks) <
     @Override
     public void close() {
         CURRENT.set(outer);
-elsewhere.stopFollowingTasks();
+        elsewhere.stopFollowingTasks();
     }
 
     private static final class Reports implements TransactionExecutionListener {

@@ -338,18 +338,19 @@ class RolledBackBatchTest extends ListenerFixture {
     }
 
     static class JoinsAnotherThreadBesideOtherRequests extends JoinsAnotherThread {
-@Override
-void on(List<String> names) {
-names.forEach(name -> letAnotherRequestCommit());
-super.on(names);
-}
+        @Override
+        void on(List<String> names) {
+            names.forEach(name -> letAnotherRequestCommit());
+            super.on(names);
+        }
 
-private void letAnotherRequestCommit() {
-CompletableFuture.runAsync(() -> template.executeWithoutResult(status -> jdbc.execute("SELECT 1"))).join();
-}
-}
+        private void letAnotherRequestCommit() {
+            CompletableFuture.runAsync(() -> template.executeWithoutResult(status -> jdbc.execute("SELECT 1")))
+                    .join();
+        }
+    }
 
-static class RollsBackToASavepoint extends Batches {
+    static class RollsBackToASavepoint extends Batches {
         @JetStreamListener(
                 stream = "IN",
                 consumer = "c",
@@ -500,7 +501,8 @@ static class RollsBackToASavepoint extends Batches {
                 CommitsBefore.class,
                 CommitsAfter.class,
                 CommitsBeforeAndNamesNothing.class,
-                JoinsAnotherThread.class, JoinsAnotherThreadBesideOtherRequests.class,
+                JoinsAnotherThread.class,
+                JoinsAnotherThreadBesideOtherRequests.class,
                 RollsBackToASavepoint.class,
                 CommitsInSpiteOfNames.class,
                 CommitsInSpiteOfNamesWithInbox.class,

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ExtensionHint;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +24,8 @@ public final class JetStreamExtension {
     private static final String AGREED = "jvm_extended";
     private static final String OF_SYSTEM = "system";
     private static final String OF_ACCOUNT = "account";
-    private static final List<String> OF_CLIENTS = List.of("$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>");
+    private static final List<String> OF_CLIENTS =
+            List.of("$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>", RoutedSubjects.ALL);
     private static final List<String> OF_SERVERS =
             List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>");
 
@@ -180,7 +182,7 @@ public final class JetStreamExtension {
     /** The JetStream subjects that do not cross a connection of {@code account}. */
     List<String> keptApart(Account account, boolean isExtended) {
         if (isExtended || "".equals(options.get().jetStream().defaultDomains().get(account.name()))) {
-            return List.of();
+            return isExtended ? List.of() : List.of(RoutedSubjects.ALL);
         }
         return account.isSystem() ? OF_SERVERS : OF_CLIENTS;
     }

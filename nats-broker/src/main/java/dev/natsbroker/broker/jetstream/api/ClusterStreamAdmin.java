@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
@@ -56,7 +57,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
                         .exceptionallyCompose(failure -> isNew && isUnavailable(failure)
                                 ? infoOfNew(key)
                                 : CompletableFuture.failedFuture(failure)))
-                .thenApply(info -> new Created(info, isNew));
+                .thenCompose(info -> awaitRouting(key).thenApply(known -> new Created(info, isNew)));
     }
 
     @Override
@@ -102,7 +103,17 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
         return queries()
                 .check(catalog().require(key), config)
                 .thenCompose(fits -> decisions().update(account, request, name, expectedRevision))
-                .thenCompose(revision -> infoOf(key));
+                .thenCompose(revision -> awaitRouting(key))
+                .thenCompose(known -> infoOf(key));
+    }
+
+    /** The first partition and the retired stream decide how each server routes publishes, which the requester relies on from its response on. */
+    private CompletableFuture<Void> awaitRouting(StreamKey key) {
+        StreamRecord stream = catalog().find(key);
+        Partition partition = stream == null ? null : Partition.in(stream.config());
+        boolean decides =
+                partition == null ? stream != null && Partition.isRetired(stream.config()) : partition.number() == 0;
+        return decides ? queries().awaitKnownToAll(key) : CompletableFuture.completedFuture(null);
     }
 
     /** A stream without a leader can be silenced too, so that is only waited for if there is one. */

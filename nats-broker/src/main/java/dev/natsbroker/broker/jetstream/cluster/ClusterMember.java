@@ -54,6 +54,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final StreamQueries queries;
     private final Elections elections;
     private final AwaitedStreams awaited;
+    private final ClusterPartitions partitions;
     private final Handovers handovers;
     private final RequestClients clients;
     private final ClusterMonitor monitor;
@@ -90,6 +91,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.requests = new RequestHandover(cluster, elections);
         this.rebalancing = new Rebalancing(cluster, meta, queries);
         this.awaited = new AwaitedStreams(cluster, elections);
+        this.partitions = new ClusterPartitions(cluster, streamOwners, elections);
         this.handovers = new Handovers(cluster, streamOwners, elections);
         this.clients = new RequestClients(cluster);
         this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
@@ -271,6 +273,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.reviewAll();
         groups.reviewReads();
         awaited.review();
+        partitions.review();
         cluster.catalog().streams().forEach(stream -> updateCaptured(stream.key()));
         heartbeat.run();
     }
@@ -283,6 +286,7 @@ public final class ClusterMember implements MetaGroup.Listener {
 
     /** Called when another server's heartbeat was recorded. */
     void heard() {
+        partitions.review();
         maintenance.enterServers();
         noteLeaders();
         if (streamOwners.led().values().stream().anyMatch(ReplicatedStreamOwner::reviewHold)) {
@@ -320,6 +324,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         change.streams().forEach(stream -> keys.add(stream.key()));
         groups.follow(change, keys);
         keys.forEach(awaited::update);
+        keys.forEach(partitions::update);
+        partitions.review();
         keys.forEach(this::updateCaptured);
         handovers.review(change.removedStreams());
         reconciler.review(keys);

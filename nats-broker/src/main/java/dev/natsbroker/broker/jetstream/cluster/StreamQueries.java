@@ -129,6 +129,16 @@ public final class StreamQueries {
                                                 .orElseGet(Retries::unavailable))));
     }
 
+    /** Completes when the servers that answer know the stream as this one does, and what they have sent before has arrived. */
+    public CompletableFuture<Void> awaitKnownToAll(StreamKey key) {
+        InfoRequest request = new InfoRequest(List.of(key), catalog.revision(), "");
+        CompletableFuture<?> answers = CompletableFuture.allOf(cluster.livePeers().online().keySet().stream()
+                .map(server -> cluster.ask(server, INFOS, request).exceptionally(failure -> new Infos(Map.of())))
+                .toArray(CompletableFuture[]::new));
+        return CompletableFuture.anyOf(answers, cluster.clusterClock().pause(SHORT_TIMEOUT, cluster.control()))
+                .thenCompose(known -> new RequestDrain(cluster).await());
+    }
+
     /** The infos of streams of one account as JSON, by their names; streams that no server serves are omitted. */
     public CompletableFuture<Map<String, String>> infos(List<StreamRecord> streams) {
         Map<String, String> all = new HashMap<>();

@@ -243,6 +243,16 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
+    public boolean routesToPartitions() {
+        return account.routesToPartitions();
+    }
+
+    @Override
+    public boolean hasStream(String name) {
+        return account.captured().hasStream(name);
+    }
+
+    @Override
     public HeapBudget heap() {
         return account.heap();
     }

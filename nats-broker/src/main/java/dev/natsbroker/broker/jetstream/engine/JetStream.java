@@ -24,6 +24,7 @@ import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.journal.SpaceReserve;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.partition.PartitionHost;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.vitals.DiskProbe;
@@ -263,6 +264,15 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         account.receiveAcks(setup.controlIntake());
         List<CompletableFuture<?>> resuming = new ArrayList<>();
         if (!isClustered) {
+            account.partitions()
+                    .start(new PartitionHost(
+                            core,
+                            setup.control(),
+                            setup.clock(),
+                            setup.log(),
+                            setup.server().id(),
+                            account.configs(),
+                            name -> false));
             resuming.add(account.changes().add(activation.restart(account)));
         }
         for (JetStreamRecovery.Recovered each : activation.take(core.name())) {

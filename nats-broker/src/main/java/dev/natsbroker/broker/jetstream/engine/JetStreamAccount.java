@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
+import dev.natsbroker.broker.jetstream.partition.AccountPartitions;
 import dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -55,6 +56,7 @@ public final class JetStreamAccount {
     private final Map<String, StreamEntry> streams = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
     private final PendingChanges changes = new PendingChanges(runner());
     private final StreamRestores restores = new StreamRestores(this);
+    private final AccountPartitions partitions = new AccountPartitions();
     private Runnable unsubscribeAcks = () -> {};
     private List<String> unreadable = List.of();
     private volatile boolean isDisabled;
@@ -86,6 +88,11 @@ public final class JetStreamAccount {
     /** What its streams and consumers hold of the heap. */
     public AssetHeap heap() {
         return heap;
+    }
+
+    /** Finds the partitions of publishes. */
+    public AccountPartitions partitions() {
+        return partitions;
     }
 
     /** Limits and usage; thread-safe. */
@@ -127,11 +134,12 @@ public final class JetStreamAccount {
         isDisabled = true;
         heap.forgetStreams();
         unsubscribeAcks.run();
+        partitions.stop();
         restores.abortAll();
     }
 
     /** Whether it has not lost JetStream; callable from any thread. */
-    boolean isEnabled() {
+    public boolean isEnabled() {
         return !isDisabled;
     }
 
@@ -254,6 +262,7 @@ public final class JetStreamAccount {
         if (!context.isClustered()) {
             account.describeStream(stream, metadata);
             account.captured().ofStream(stream, subjects, allowsSchedules);
+            partitions.changed(List.of(stream));
         }
     }
 

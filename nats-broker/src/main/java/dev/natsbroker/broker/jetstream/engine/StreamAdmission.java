@@ -5,10 +5,12 @@ import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.model.Revision;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.rules.RetiredStreamRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.rules.StreamUpdateRules;
@@ -36,9 +38,14 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
                     .numReplicas(Math.max(1, requested.numReplicas()))
                     .build());
         }
-        StreamConfig config = StreamConfigRules.forCreate(requested, pedantic, streams, limitsOf(requested));
+        StreamConfig config = StreamConfigRules.forCreate(
+                RetiredStreamRules.applyTo(requested, streams), pedantic, streams, limitsOf(requested));
         if (existing == null) {
             requireFits(config);
+        } else if (Partition.isRetired(config)
+                && StreamConfigRules.isSame(
+                        config.toBuilder().subjects(existing.subjects()).build(), existing)) {
+            return existing; // it has also given up subjects that are wider than those of its partitions
         } else if (!StreamConfigRules.isSame(config, existing)) {
             throw JetStreamError.STREAM_NAME_EXIST.toException();
         }
@@ -56,8 +63,8 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         if (before == null) {
             throw JetStreamError.STREAM_NOT_FOUND.toException();
         }
-        StreamConfig config =
-                StreamUpdateRules.forUpdate(before, request.config(), request.pedantic(), streams, limits);
+        StreamConfig config = StreamUpdateRules.forUpdate(
+                before, RetiredStreamRules.applyTo(request.config(), streams), request.pedantic(), streams, limits);
         requireFits(config);
         return config;
     }
@@ -67,7 +74,8 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         if (streams.find(requested.name()) != null) {
             throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
         }
-        StreamConfig config = StreamConfigRules.forCreate(requested, false, streams, limitsOf(requested));
+        StreamConfig config = StreamConfigRules.forCreate(
+                RetiredStreamRules.applyTo(requested, streams), false, streams, limitsOf(requested));
         if (isClustered()) {
             requireFits(config);
         } else {

@@ -68,6 +68,11 @@ public final class Catalog {
                 : ProducerSupport.COMPLETE;
     }
 
+    /** Whether the partitions on all servers take the publishes that another server routes to them. */
+    public boolean canRouteToPartitions(LivePeers livePeers) {
+        return !OlderServers.anyOnlineTakesNoRoutedPublishes(livePeers);
+    }
+
     /** The groups by their ids. */
     public Map<Long, GroupRecord> groups() {
         return Collections.unmodifiableMap(groups);

@@ -59,7 +59,7 @@ final class MessageEffects {
 
     /** Records the previous sequence of the message's subject, which republishing needs and the append overwrites. */
     void beforeAppend(IncomingMessage message) {
-        message.lastOfSubject(republisher.lastOfSubject(message.message()));
+        message.lastOfSubject(republisher.lastOfSubject(message));
     }
 
     /** A published message was appended. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.message.Message;
@@ -212,7 +213,7 @@ public final class PublishHandover {
             ownGroup = new OwnGroup(
                     group,
                     new SubjectSubscriptions(context, subject -> context.host().announce(subject, group)));
-            ownGroup.subscriptions.listenTo(new LinkedHashSet<>(context.config().subjects()));
+            ownGroup.subscriptions.listenTo(new LinkedHashSet<>(Partition.subjectsWithRouted(context.config())));
         }
         return ownGroup.subscriptions.listening().thenApply(done -> true);
     }

@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Partition;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
@@ -17,6 +20,7 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.refusal.RefusalCause;
@@ -26,6 +30,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives what clients publish to the subjects of a stream, and passes it to a batch, to {@link StampedIngest} or to {@link Ingest}. Owned by the lane. */
 final class PublishReceiver implements LaneReceiver {
+    private static final LaneReceiver IGNORING = new LaneReceiver() {
+        @Override
+        public void receive(Message message) {}
+
+        @Override
+        public boolean refused(Message message) {
+            return true;
+        }
+    };
+
     private final StreamContext context;
     private final WritableStore store;
     private final Ingest ingest;
@@ -39,6 +53,14 @@ final class PublishReceiver implements LaneReceiver {
     private final SpaceWait spaceWait;
     private final PublishHandover handover;
     private final IncomingMessage incoming = new IncomingMessage();
+    private final SuccessorMarks ofPartitions;
+
+    /** Null unless the stream is a partition, or has been. */
+    private volatile @Nullable RoutedPublishes routed;
+
+    /** Null unless the stream has taken part in a change of partitions. */
+    private @Nullable ParentIds parentIds;
+
     private boolean isFailureLogged;
 
     PublishReceiver(
@@ -62,6 +84,30 @@ final class PublishReceiver implements LaneReceiver {
         this.spaceWait = new SpaceWait(context, checks.queueSpace(), listeners, commit, this::storeNow);
         this.uncommitted = new UncommittedPublishes(context, commit);
         this.handover = new PublishHandover(context, commit, uncommitted, this::store);
+        this.ofPartitions = PartitionGroups.markOf(context.config().name());
+    }
+
+    /** Called before the stream subscribes according to its configuration. */
+    void configure() {
+        StreamConfig config = context.config();
+        String prefix = Partition.prefixOf(config);
+        if (prefix != null) {
+            routed = new RoutedPublishes(context, prefix);
+        }
+        if (parentIds == null && ParentIds.concern(config)) {
+            parentIds = new ParentIds(context, ids, commit, this::storeWhenSpace);
+        }
+        if (parentIds != null) {
+            parentIds.configure();
+        }
+    }
+
+    /** Passes the publishes that wait to the next leader, or rejects them. */
+    void stop() {
+        spaceWait.stop(this::receive);
+        if (parentIds != null) {
+            parentIds.stop(this::receive);
+        }
     }
 
     @Override
@@ -80,6 +126,10 @@ final class PublishReceiver implements LaneReceiver {
 
     @Override
     public LaneReceiver forMarked(SuccessorMarks marks) {
+        RoutedPublishes partition = routed;
+        if (ofPartitions.areAmong(marks) || (partition != null && partition.getsRoutedCopy(marks))) {
+            return IGNORING;
+        }
         return new LaneReceiver() {
             @Override
             public void receive(Message message) {
@@ -102,6 +152,12 @@ final class PublishReceiver implements LaneReceiver {
     }
 
     private void store(Message message) {
+        if (parentIds == null || !parentIds.holds(message)) {
+            storeWhenSpace(message);
+        }
+    }
+
+    private void storeWhenSpace(Message message) {
         if (!spaceWait.holds(message)) {
             storeNow(message);
         }
@@ -109,9 +165,10 @@ final class PublishReceiver implements LaneReceiver {
 
     private void storeNow(Message message) {
         if (context.isActive()) {
-            incoming.take(message, context.host().verifiesSenderOf(message));
-            ingest.transform(incoming);
-            if (message.hasReply()
+            ApiError refusal = take(message);
+            if (refusal != null) {
+                commit.refused(refusal, incoming);
+            } else if (message.hasReply()
                     || !context.host().isReplicated()
                     || incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
                 dispatch();
@@ -123,6 +180,17 @@ final class PublishReceiver implements LaneReceiver {
         } else {
             context.refused(Level.DEBUG, RefusalCause.STREAM_UNAVAILABLE, "has stopped, and drops a message");
         }
+    }
+
+    /** Returns why a partition cannot store the message, or null. */
+    private @Nullable ApiError take(Message message) {
+        RoutedPublishes partition = routed;
+        if (partition != null && RoutedPublishes.contain(message)) {
+            return partition.take(message, incoming);
+        }
+        incoming.take(message, context.host().verifiesSenderOf(message));
+        ingest.transform(incoming);
+        return null;
     }
 
     private void dispatchAndKeep(Message message) {
@@ -142,7 +210,8 @@ final class PublishReceiver implements LaneReceiver {
                 batches.fast(incoming);
             } else if (incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
                 batches.atomic(incoming);
-            } else if (!stamped.publish(incoming)) {
+            } else if (incoming.isRouted() || !stamped.publish(incoming)) { // a producer numbers for one stream
+
                 ingest.publish(incoming);
             }
         } catch (RuntimeException e) {

@@ -1,14 +1,17 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.model.Republish;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.core.DelayedSubjects;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
+import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
 import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.subject.SubjectTransform;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +32,9 @@ final class Republisher {
     private @Nullable SubjectTransform transform;
     private boolean headersOnly;
 
+    /** Whether the stream is a partition that gives subscribers the messages that its prefix takes from them. */
+    private boolean restoresSubject;
+
     Republisher(StreamContext context, StreamCommit commit) {
         this.context = context;
         this.commit = commit;
@@ -38,6 +44,8 @@ final class Republisher {
         Republish rule = context.config().republish();
         transform = rule == null ? null : SubjectTransform.parse(orAll(rule.source()), orAll(rule.destination()));
         headersOnly = rule != null && rule.headersOnly();
+        restoresSubject =
+                transform != null && transform.changesNothing() && Partition.prefixOf(context.config()) != null;
     }
 
     private static String orAll(String subject) {
@@ -45,18 +53,25 @@ final class Republisher {
     }
 
     /** The previous sequence on the message's subject, which {@link #stored} needs. Call before the message is stored. */
-    long lastOfSubject(NewMessage message) {
+    long lastOfSubject(IncomingMessage incoming) {
         SubjectTransform rule = transform;
         if (rule == null) {
             return 0;
         }
+        if (restoresSubject && incoming.isSeenBySubscribers()) {
+            return UNHEARD;
+        }
+        NewMessage message = incoming.message();
         return rule.removedBytes() == 0 && !hasInterest(message.subject, message.subjectOffset, message.subjectLength)
                 ? UNHEARD
                 : context.store().lastOf(message.subject, message.subjectOffset, message.subjectLength);
     }
 
     private boolean hasInterest(byte[] subject, int offset, int length) {
-        return context.host().publisher().hasInterest(subject, offset, length);
+        Publisher publisher = context.host().publisher();
+        return restoresSubject
+                ? publisher.hasInterestBesidePartitions(subject, offset, length)
+                : publisher.hasInterest(subject, offset, length);
     }
 
     /** Schedules the republishing of a message that was stored and will not be rolled back. */

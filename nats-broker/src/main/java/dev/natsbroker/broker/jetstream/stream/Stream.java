@@ -202,6 +202,7 @@ public final class Stream {
         try {
             if (context.isActive()) {
                 schedules.recover();
+                receiver.configure();
                 subscriptions.update();
                 receiver.handover().start(subscriptions.listening());
                 batches.recover();
@@ -225,7 +226,8 @@ public final class Stream {
         CompletableFuture<Void> expired = age.updated(before);
         schedules.recover();
         origins.updated(before);
-        subscriptions.update();
+        receiver.configure();
+        subscriptions.updated(before);
         listeners.snapshot().forEach(StreamListener::streamUpdated);
         if (before.retention() != next.retention()) {
             retention.interestLost(SubjectFilter.ALL, store().firstSequence());
@@ -251,7 +253,7 @@ public final class Stream {
         context.close();
         subscriptions.closeDirect();
         receiver.handover().stop(deleted, subscriptions::closeSubjects);
-        receiver.spaceWait().stop(receiver::receive);
+        receiver.stop();
         age.stop();
         ids.stop();
         producerKeys.stop();

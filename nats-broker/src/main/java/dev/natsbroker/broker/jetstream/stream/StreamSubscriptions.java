@@ -1,13 +1,18 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.MigrationMark;
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -15,10 +20,14 @@ import java.util.function.UnaryOperator;
 /** The subscriptions of a stream: its subjects, and Direct Get if it serves that. Owned by the lane. */
 final class StreamSubscriptions {
 
+    /** How long after a change of partitions a server or a leaf node may still send publishes by the former subjects. */
+    private static final Duration SWITCH_TIME = Duration.ofSeconds(10);
+
     private final StreamContext context;
     private final LaneReceiver receiver;
     private final DirectSubscriptions direct;
     private final SubjectSubscriptions subjects;
+    private final List<String> formerSubjects = new ArrayList<>(0);
     private boolean answersForOrigin;
 
     StreamSubscriptions(StreamContext context, LaneReceiver receiver, CommitState commits) {
@@ -28,10 +37,28 @@ final class StreamSubscriptions {
         this.direct = new DirectSubscriptions(context, commits, UnaryOperator.identity());
     }
 
+    /** Called when the configuration has changed. */
+    void updated(StreamConfig before) {
+        if (Partition.isSwitch(before, context.config()) && context.host().routesToPartitions()) {
+            formerSubjects.addAll(before.subjects());
+            context.services().lane().timers().after(SWITCH_TIME.toNanos(), () -> {
+                formerSubjects.removeAll(before.subjects());
+                if (context.isActive()) {
+                    update();
+                }
+            });
+        }
+        update();
+    }
+
     /** Subscribes and unsubscribes according to the configuration. */
     void update() {
         StreamConfig config = context.config();
-        subjects.listenTo(MigrationMark.isOn(config) ? Set.of() : new LinkedHashSet<>(config.subjects()));
+        Set<String> wanted = new LinkedHashSet<>(Partition.subjectsWithRouted(config));
+        formerSubjects.stream()
+                .filter(former -> config.subjects().stream().noneMatch(own -> Subjects.collides(own, former)))
+                .forEach(wanted::add);
+        subjects.listenTo(MigrationMark.isOn(config) ? Set.of() : wanted);
         Set<String> wantedDirect = new LinkedHashSet<>();
         if (config.allowDirect()) {
             wantedDirect.add(config.name());

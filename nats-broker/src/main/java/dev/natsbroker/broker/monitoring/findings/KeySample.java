@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.message.HeaderLines;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.engine.PartitionSummary;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.Partition;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

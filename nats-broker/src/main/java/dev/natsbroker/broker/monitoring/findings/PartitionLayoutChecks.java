@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.time.Duration;

@@ -16,7 +16,12 @@ public final class OlderServers {
                 .anyMatch(heartbeat -> !heartbeat.profile().keepsProducers());
     }
 
-    /** Whether a server may come back with such a release. A catalog that one of them has stored says so of all servers. */
+    /** Whether a server that is online runs a release before 0.7.0. */
+    public static boolean anyOnlineTakesNoRoutedPublishes(LivePeers peers) {
+        return peers.online().values().stream().anyMatch(heartbeat -> heartbeat.release() < 7);
+    }
+
+    /** Whether a server may come back with a release before 0.5.0. A catalog that one of them has stored says so of all servers. */
     public static boolean anyMayKeepNoProducers(LivePeers peers, Collection<ServerRecord> servers) {
         return servers.stream()
                 .anyMatch(

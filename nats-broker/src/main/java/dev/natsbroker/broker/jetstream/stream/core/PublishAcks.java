@@ -36,9 +36,13 @@ final class PublishAcks {
         this.host = context.host();
         String name = GoJson.compactText(context.config().name());
         errorEnd = ",\"stream\":" + name + ",\"seq\":0}";
+        start = ascii(startOf(context.config().name()));
+    }
+
+    private String startOf(String stream) {
         String domain = host.domain();
-        start = ascii("{\"stream\":" + name + (domain == null ? "" : ",\"domain\":" + GoJson.compactText(domain))
-                + ",\"seq\":");
+        return "{\"stream\":" + GoJson.compactText(stream)
+                + (domain == null ? "" : ",\"domain\":" + GoJson.compactText(domain)) + ",\"seq\":";
     }
 
     /** Acknowledges a message, or holds the acknowledgement until {@link #flush} if the publisher takes {@linkplain AckRuns runs}; returns whether. */
@@ -65,6 +69,10 @@ final class PublishAcks {
 
     void duplicate(long sequence, byte[] reply, int offset, int length) {
         send(sequence, DUPLICATE_END, reply, offset, length);
+    }
+
+    void duplicateIn(String stream, long sequence, byte[] reply, int offset, int length) {
+        send(NOTHING, ascii(startOf(stream) + sequence + DUPLICATE_FIELD + '}'), reply, offset, length);
     }
 
     /** Acknowledges with further fields after the sequence, e.g. {@code ,"val":"3"}. */

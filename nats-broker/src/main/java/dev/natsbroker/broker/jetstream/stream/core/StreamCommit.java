@@ -181,6 +181,13 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         refused(error, message.reply(), message.replyOffset(), message.replyLength());
     }
 
+    /** Acknowledges a duplicate of a message that another stream has durably stored. */
+    public void duplicateIn(String stream, long original, byte[] reply, int offset, int length) {
+        if (length > 0 && !context.config().noAck()) {
+            acks.duplicateIn(stream, original, reply, offset, length);
+        }
+    }
+
     /** Rejects a message for a reason that does not depend on the stream's state. */
     public void refusedAtOnce(ApiError error, byte[] reply, int offset, int length) {
         acks.refused(error, reply, offset, context.config().noAck() ? 0 : length);

@@ -143,6 +143,16 @@ public interface StreamHost {
         return ProducerSupport.COMPLETE;
     }
 
+    /** Whether the servers find the partitions of publishes. */
+    default boolean routesToPartitions() {
+        return false;
+    }
+
+    /** Whether the account has a stream with this name and with subjects, on whichever server. */
+    default boolean hasStream(String name) {
+        return false;
+    }
+
     /** The servers that hold the stream; null without a cluster. */
     default @Nullable ClusterInfo cluster() {
         return null;

@@ -54,6 +54,8 @@ public final class IncomingMessage {
     private byte @Nullable [] importedBatchReply;
     private boolean sourced;
     private boolean deadLetter;
+    private boolean routed;
+    private boolean seenBySubscribers;
 
     private Rollup rollup = Rollup.NONE;
     private long ttlSeconds;
@@ -123,6 +125,7 @@ public final class IncomingMessage {
         importedBatchReply = null;
         sourced = fromSource;
         deadLetter = false;
+        routed(false, false);
         rollup(Rollup.NONE);
         ttlSeconds = 0;
         counterTotal = null;
@@ -246,6 +249,21 @@ public final class IncomingMessage {
     /** Whether it comes from another stream, which has checked it. */
     public boolean isSourced() {
         return sourced;
+    }
+
+    /** Whether a server has chosen this partition for it. */
+    public boolean isRouted() {
+        return routed;
+    }
+
+    /** Whether it was routed, and published under the subject that it is stored with. */
+    public boolean isSeenBySubscribers() {
+        return seenBySubscribers;
+    }
+
+    public void routed(boolean isRouted, boolean isSeen) {
+        routed = isRouted;
+        seenBySubscribers = isSeen;
     }
 
     /** Which older messages it replaces. */

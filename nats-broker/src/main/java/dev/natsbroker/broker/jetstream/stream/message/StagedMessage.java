@@ -7,6 +7,9 @@ import java.util.Arrays;
 public final class StagedMessage {
     private static final int OVERHEAD = 96;
 
+    private final boolean isRouted;
+    private final boolean isSeenBySubscribers;
+
     final byte[] subject;
     byte[] payload;
     byte[] headers;
@@ -21,6 +24,8 @@ public final class StagedMessage {
         subject = Arrays.copyOfRange(from.subject, from.subjectOffset, from.subjectOffset + from.subjectLength);
         headers = headersOf(incoming);
         payload = payloadOf(incoming);
+        isRouted = incoming.isRouted();
+        isSeenBySubscribers = incoming.isSeenBySubscribers();
     }
 
     private static byte[] headersOf(IncomingMessage incoming) {
@@ -41,6 +46,7 @@ public final class StagedMessage {
     /** Points {@code incoming} at this message. */
     public void show(IncomingMessage incoming) {
         incoming.take(subject, headers, payload, false);
+        incoming.routed(isRouted, isSeenBySubscribers);
     }
 
     /** Keeps the headers as the checks have rewritten them. */

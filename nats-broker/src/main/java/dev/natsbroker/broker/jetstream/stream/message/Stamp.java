@@ -49,7 +49,7 @@ public final class Stamp {
     /** Reads the stamp of a reply subject; returns false if it has none, or a malformed one. */
     public boolean read(byte[] reply, int offset, int length) {
         int at = offset + length - LENGTH;
-        if (at < offset || reply[at] != '$' || !isMarkedToken(reply, offset, at)) {
+        if (!isAt(reply, offset, length)) {
             return false;
         }
         number = numberOf(reply, offset + length);
@@ -58,6 +58,17 @@ public final class Stamp {
         return (eightDigits(reply, at + NAME_AT) | number | details | tag) >= 0
                 && behind() < Math.min(number, BEHIND_LIMIT)
                 && (!isOpen() || number == 1);
+    }
+
+    /** Whether a reply subject ends with a stamp, which may be malformed. */
+    public static boolean isAt(byte[] reply, int offset, int length) {
+        int at = offset + length - LENGTH;
+        return at >= offset && reply[at] == '$' && isMarkedToken(reply, offset, at);
+    }
+
+    /** Whether the stamp that ends at {@code end} says that an earlier attempt may have been stored. */
+    public static boolean isRepeatAt(byte[] reply, int end) {
+        return (fourDigits(reply, end - LENGTH + DETAILS_AT) & REPEAT) != 0;
     }
 
     private static boolean isMarkedToken(byte[] reply, int offset, int at) {
