@@ -62,9 +62,8 @@ final class PartitionGroup {
         return sink instanceof ShadowSink shadow ? shadow.receiver().sink() : sink;
     }
 
-    /** A request of one importer does not reach another. */
-    boolean isMeantBy(MessageSource source) {
-        return source.isFor(queue) && (imported == null || source != MessageSource.SERVICE_IMPORT);
+    /** A request of one importer does not reach another. Nor is a delivery stored, which could come from a consumer of the same stream. */
+boolean isMeantBy(Message message, MessageSource source) { return source.isFor(queue) && !message.awaitsAck() && (imported == null || source != MessageSource.SERVICE_IMPORT);
     }
 
     /** Whether a partition has stored the message already. Its header tells, because a release before 0.7.0 sets no mark. */

@@ -87,7 +87,7 @@ final class RemoteDelivery {
             PartitionSink local = group.local;
             if (group.hasRepublished(message, source)) {
                 marks = group.mark.and(marks);
-            } else if (local != null && group.isMeantBy(source) && local.takes(message)) {
+            } else if (local != null && group.isMeantBy(message, source) && local.takes(message)) {
                 marks = group.mark.and(marks);
                 routed += partitions.deliver(message, local, group.imported, source, tracer) ? 1 : 0;
             }
@@ -152,7 +152,7 @@ final class RemoteDelivery {
             MessageSource source,
             @Nullable SuccessorMarks marks) {
         if (group.local != null
-                || !group.isMeantBy(source)
+                || !group.isMeantBy(message, source)
                 || group.hasRepublished(message, source)
                 || (account.joinsPartitionGroup(group.queue) && !group.mark.areAmong(marks))) {
             return marks;

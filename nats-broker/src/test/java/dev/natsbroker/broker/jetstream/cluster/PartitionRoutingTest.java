@@ -142,7 +142,19 @@ class PartitionRoutingTest {
     }
 
     @Test
-    void shouldNeedNoFurtherPermissionOrImport() throws Exception {
+void shouldNotStoreWhatItsOwnConsumerDelivers() throws Exception {
+PartitionedOrders orders = byCustomer(1);
+Subscription reader = client.connection().subscribe("orders.push.billing");
+client.ok("CONSUMER.CREATE.ORDERS-0.c", "{'stream_name':'ORDERS-0','config':{'name':'c','deliver_subject':'orders.push.billing'}}");
+
+publish("orders.ann.paid", "order");
+next(1, reader);
+publish("orders.ann.paid", "marker");
+
+assertThat(orders.await(2)).extracting(Stored::text).containsExactly("order", "marker");
+}
+
+@Test void shouldNeedNoFurtherPermissionOrImport() throws Exception {
         PartitionedOrders orders = byCustomer(4);
         ClusterClient shop = servers.connect("S", "shop");
 
