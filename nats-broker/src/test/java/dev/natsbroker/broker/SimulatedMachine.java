@@ -77,7 +77,7 @@ public final class SimulatedMachine extends Machine {
     }
 
     @Override
-    public ExecutorService occasionalThread(String name) {
+    public ExecutorService occasionalThreads(String name, int count) {
         return host.thread(name);
     }
 }

@@ -44,6 +44,7 @@ public final class Authentication {
     /** The only result that counts; a later request, or closing the connection, invalidates earlier ones. */
     private @Nullable CompletableFuture<AuthResult> awaited;
 
+    private @Nullable LoginAttempt attempt;
     private Timers.@Nullable Timer expiry;
     private Timers.@Nullable Timer delay;
     private boolean isLoggingIn;
@@ -71,12 +72,18 @@ public final class Authentication {
         return isLoggingIn;
     }
 
+    /** Whether authentication is in progress, and has had to wait for a password hash. */
+    public boolean awaitsPasswordCheck() {
+        return attempt != null && attempt.hasQueuedPassword();
+    }
+
     /** Authenticates the peer; it is {@linkplain Peer#admitted admitted} or {@linkplain Peer#rejected rejected}, now or later. */
     public void logIn() {
         isLoggingIn = true;
         ConnectionAdmission admission = inForce.get();
         lastAsked = admission;
-        await(admission.admit(peer.credentials()));
+        attempt = new LoginAttempt();
+        await(admission.admit(peer.credentials(), attempt));
     }
 
     /** Like {@link #logIn}, but looks at the credentials only after a delay. */
@@ -126,6 +133,7 @@ public final class Authentication {
     }
 
     private void decided(AuthResult result) {
+        attempt = null;
         awaited = null;
         if (result instanceof AuthResult.Rejected rejected) {
             reject(rejected);
@@ -175,5 +183,9 @@ public final class Authentication {
         awaited = null;
         timers.cancel(expiry);
         timers.cancel(delay);
+        if (attempt != null) {
+            attempt.abandon();
+            attempt = null;
+        }
     }
 }

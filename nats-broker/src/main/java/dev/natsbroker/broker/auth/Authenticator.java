@@ -12,11 +12,11 @@ public interface Authenticator {
     LoginRequirements requirements();
 
     /** Authenticates immediately, or asynchronously if that is expensive: a slow password hash, a signature, an auth callout. */
-    CompletionStage<AuthResult> authenticate(Credentials credentials);
+    CompletionStage<AuthResult> authenticate(Credentials credentials, LoginAttempt attempt);
 
-    /** Whether {@link #authenticate} may have to wait for a worker or a service. */
-    default boolean isExpensive(Credentials credentials) {
-        return true;
+    /** The account for which {@link #authenticate} may have to ask an auth callout or a resolver; null if the server decides alone. */
+    default @Nullable String delegatingAccount(Credentials credentials) {
+        return null;
     }
 
     /** Reauthenticates a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */

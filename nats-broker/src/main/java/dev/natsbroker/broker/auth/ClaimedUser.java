@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.auth;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The configured user that a peer claims to be, and the proof that it must present. Immutable. */
@@ -55,25 +57,30 @@ public final class ClaimedUser {
         return identity;
     }
 
-    /** Whether {@link #check} is so expensive that it must be kept off the event loops. */
-    boolean isExpensive() {
-        return secret != null
-                ? secret.isExpensive()
-                : identity != null && identity.proof() instanceof LoginProof.Signature;
+    /** The account in whose turns the claim is checked. */
+    public String account() {
+        return identity == null ? LoginChecks.NO_ACCOUNT : identity.accountName();
     }
 
-    /** Checks the password, token or signature. */
-    public AuthResult check() {
-        return identity != null && isProven(identity.proof())
-                ? new AuthResult.Accepted(identity)
-                : credentials.rejected();
+    /** Checks the password, token or signature. Does not block. */
+    public CompletionStage<AuthResult> check(LoginChecks checks, LoginAttempt attempt) {
+        UserIdentity user = identity;
+        return user == null
+                ? CompletableFuture.completedFuture(credentials.rejected())
+                : proves(user.proof(), checks, attempt)
+                        .thenApply(isProven -> isProven ? new AuthResult.Accepted(user) : credentials.rejected());
     }
 
-    private boolean isProven(LoginProof required) {
+    private CompletionStage<Boolean> proves(LoginProof required, LoginChecks checks, LoginAttempt attempt) {
         if (required instanceof LoginProof.Signature signature) {
-            return credentials.isSignedBy(signature.nkey());
+            return CompletableFuture.supplyAsync(
+                    () -> credentials.isSignedBy(signature.nkey()), checks.signaturesOf(account(), attempt));
         }
-        return secret != null ? secret.matches(offered) : required instanceof LoginProof.None;
+        return secret == null
+                ? CompletableFuture.completedFuture(required instanceof LoginProof.None)
+                : checks.passwords()
+                        .matches(
+                                secret, offered, account(), credentials.client().address(), attempt);
     }
 
     /** Checks the claim against the proof that the peer gave {@code earlier}. */

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.auth;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class ConfiguredAuthenticator implements Authenticator {
     private final PortPolicy policy;
     private final UserTable users;
-    private final Executor slow;
+    private final LoginChecks checks;
 
-    /** @param slow runs checks that take milliseconds */
-    ConfiguredAuthenticator(PortPolicy policy, Executor slow) {
+    ConfiguredAuthenticator(PortPolicy policy, LoginChecks checks) {
         this.policy = policy;
         this.users = policy.users();
-        this.slow = slow;
+        this.checks = checks;
     }
 
     /** Whether the users belong to this port alone, so that no auth callout or operator is consulted for them. */
@@ -35,15 +33,12 @@ public final class ConfiguredAuthenticator implements Authenticator {
     }
 
     @Override
-    public CompletionStage<AuthResult> authenticate(Credentials credentials) {
-        return isExpensive(credentials)
-                ? CompletableFuture.supplyAsync(() -> claim(credentials).check(), slow)
-                : CompletableFuture.completedFuture(claim(credentials).check());
-    }
-
-    @Override
-    public boolean isExpensive(Credentials credentials) {
-        return mapsCertificates() || claim(credentials).isExpensive();
+    public CompletionStage<AuthResult> authenticate(Credentials credentials, LoginAttempt attempt) {
+        return mapsCertificates()
+                ? CompletableFuture.supplyAsync(
+                                () -> claim(credentials), checks.signaturesOf(LoginChecks.NO_ACCOUNT, attempt))
+                        .thenCompose(claim -> claim.check(checks, attempt))
+                : claim(credentials).check(checks, attempt);
     }
 
     @Override

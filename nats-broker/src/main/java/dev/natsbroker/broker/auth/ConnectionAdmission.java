@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +24,18 @@ public final class ConnectionAdmission {
     private final @Nullable Port console;
     private final boolean consoleRequiresSecret;
     private final TrustedProxies proxies;
-    private final Executor slow;
+    private final LoginChecks checks;
 
     /**
      * Creates the admission for all ports.
      *
      * @param delegation wraps the configured users of a port with the auth callout or the operator, if there is one
-     * @param slow runs checks of passwords and signatures that take milliseconds
      * @throws IllegalArgumentException when permissions or the {@code no_auth_user} are invalid
      */
     public ConnectionAdmission(
-            BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, Executor slow) {
+            BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, LoginChecks checks) {
         this.proxies = new TrustedProxies(options.listen().trustedProxies());
-        this.slow = slow;
+        this.checks = checks;
         PortPolicies policies = new PortPolicies(options);
         for (PortPolicy policy : policies.all()) {
             ports.put(policy.type(), newPort(policy, delegation));
@@ -47,7 +45,7 @@ public final class ConnectionAdmission {
     }
 
     private Port newPort(PortPolicy policy, Function<ConfiguredAuthenticator, Authenticator> delegation) {
-        Authenticator authenticator = delegation.apply(new ConfiguredAuthenticator(policy, slow));
+        Authenticator authenticator = delegation.apply(new ConfiguredAuthenticator(policy, checks));
         LoginRequirements ofUsers = authenticator.requirements();
         return new Port(policy, authenticator, proxies.isEmpty() ? ofUsers : ofUsers.withNonce());
     }
@@ -89,31 +87,32 @@ public final class ConnectionAdmission {
         return portOf(type).requirements();
     }
 
-    /** Whether the check of these credentials may have to wait for a worker or a service. */
-    public boolean isExpensive(Credentials credentials) {
-        return portOf(credentials).authenticator().isExpensive(credentials.withMqttToken());
+    /** See {@link Authenticator#delegatingAccount}. */
+    public @Nullable String delegatingAccount(Credentials credentials) {
+        return portOf(credentials).authenticator().delegatingAccount(credentials.withMqttToken());
     }
 
     /** Authenticates a peer. Does not block. */
-    public CompletionStage<AuthResult> admit(Credentials credentials) {
+    public CompletionStage<AuthResult> admit(Credentials credentials, LoginAttempt attempt) {
         if (isUnpinned(credentials)) { // a reload happened between the TLS handshake and CONNECT
             return CompletableFuture.completedFuture(
                     credentials.rejected("certificate is not pinned", Rejection.CREDENTIALS));
         }
         if (proxies.isEmpty() || credentials.proxySig() == null) {
-            return admit(credentials, null);
+            return admit(credentials, null, attempt);
         }
-        return CompletableFuture.supplyAsync(() -> proxies.signerOf(credentials), slow)
+        return CompletableFuture.supplyAsync(
+                        () -> proxies.signerOf(credentials), checks.signaturesOf(LoginChecks.NO_ACCOUNT, attempt))
                 .thenCompose(proxy -> proxy == null
                         ? CompletableFuture.completedFuture(
                                 credentials.rejected("proxy is not trusted", Rejection.PROXY_NOT_TRUSTED))
-                        : admit(credentials, proxy));
+                        : admit(credentials, proxy, attempt));
     }
 
-    private CompletionStage<AuthResult> admit(Credentials credentials, @Nullable String proxy) {
+    private CompletionStage<AuthResult> admit(Credentials credentials, @Nullable String proxy, LoginAttempt attempt) {
         return portOf(credentials)
                 .authenticator()
-                .authenticate(credentials.withMqttToken())
+                .authenticate(credentials.withMqttToken(), attempt)
                 .thenApply(result -> through(proxy, credentials, result));
     }
 

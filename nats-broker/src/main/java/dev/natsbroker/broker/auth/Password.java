@@ -2,6 +2,7 @@ package dev.natsbroker.broker.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,23 @@ public final class Password {
 
     /** Compares in constant time; null is the empty password. */
     public boolean matches(@Nullable String given) {
-        byte[] password = given == null ? new byte[0] : given.getBytes(StandardCharsets.UTF_8);
+        byte[] password = bytesOf(given);
         return hashed ? matchesHash(password) : MessageDigest.isEqual(stored, password);
+    }
+
+    /** A fast digest of an offered password, salted with the hash, which no peer knows. */
+    byte[] digestOf(@Nullable String given) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(stored);
+            return digest.digest(bytesOf(given));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    private static byte[] bytesOf(@Nullable String given) {
+        return given == null ? new byte[0] : given.getBytes(StandardCharsets.UTF_8);
     }
 
     private boolean matchesHash(byte[] password) {

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.auth.LoginAttempt;
+import dev.natsbroker.broker.auth.Password;
 import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.LinkHandler;
 import dev.natsbroker.broker.link.Liveness;
@@ -33,6 +35,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final PeerCompression compression;
     private final OversizedMessages oversized;
     private final InetSocketAddress address;
+    private final LoginAttempt login = new LoginAttempt();
     private Timers.@Nullable Timer handshakeTimer;
     private LinkLosses.@Nullable Established established;
     private volatile String shownName = "";
@@ -189,6 +193,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** The messages that are too large for this connection. */
     public OversizedMessages oversized() {
         return oversized;
+    }
+
+    /** Checks the password of a route or gateway in the turns of {@code account}, unless the connection closes first. Any thread. */
+    CompletionStage<Boolean> checkPassword(Password wanted, String offered, String account) {
+        return host.passwords().matches(wanted, offered, account, address.getHostString(), login);
     }
 
     private void handshakeTimeout() {
@@ -361,6 +370,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     protected void onClose(CloseReason reason) {
         logInfo(kind + " connection closed: " + reason.text());
         loop.timers().cancel(handshakeTimer);
+        login.abandon();
         liveness.stop();
         roundTrips.closed();
         inbound.discard();

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.auth.PasswordChecks;
 import dev.natsbroker.broker.auth.PinnedKeys;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
@@ -13,7 +14,6 @@ import dev.natsbroker.broker.transport.Network;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public final class PeerHost {
     private final ServerLog log;
     private final RandomGenerator random;
     private final LongSupplier ids;
-    private final Executor slowLogins;
+    private final PasswordChecks passwords;
     private final PeerStatistics statistics = new PeerStatistics();
     private final InterestMemory interestMemory;
     private final Map<LoopContext, PeerDecoder> decoders = new ConcurrentHashMap<>();
@@ -39,7 +39,7 @@ public final class PeerHost {
      *
      * @param random a thread-safe random generator
      * @param ids generates connection IDs, shared with clients
-     * @param slowLogins runs expensive password checks
+     * @param passwords runs expensive password checks
      */
     public PeerHost(
             Accounts accounts,
@@ -48,7 +48,7 @@ public final class PeerHost {
             ServerLog log,
             RandomGenerator random,
             LongSupplier ids,
-            Executor slowLogins) {
+            PasswordChecks passwords) {
         this.accounts = accounts;
         this.interestMemory = new InterestMemory(accounts.heap().max(), accounts.heap());
         this.network = network;
@@ -56,7 +56,7 @@ public final class PeerHost {
         this.log = log;
         this.random = random;
         this.ids = ids;
-        this.slowLogins = slowLogins;
+        this.passwords = passwords;
     }
 
     long nextId() {
@@ -88,8 +88,8 @@ public final class PeerHost {
     }
 
     /** The executor for expensive password checks. */
-    public Executor slowLogins() {
-        return slowLogins;
+    public PasswordChecks passwords() {
+        return passwords;
     }
 
     /** The accounts of this server. */

@@ -8,6 +8,10 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.TlsInfo;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +25,31 @@ import org.jspecify.annotations.Nullable;
 public record PeerLogin(
         @Nullable ServerLogin wanted, @Nullable TlsOptions tls, List<ServerUrl> knownUrls) {
 
-    /** Whether the server that sent {@code connect} is authenticated; {@code handshake} is its TLS handshake, if any. */
-    public boolean admits(PeerHandshake connect, @Nullable TlsInfo handshake) {
+    /** Servers have no account, and take turns with the accounts under this name. */
+    private static final String SERVERS = "other servers";
+
+    /**
+     * Whether the server that sent {@code connect} is authenticated. Does not block.
+     *
+     * @param inForce the rules of the port, which a reload may change while a password waits for its check
+     */
+    public static CompletionStage<Boolean> check(
+            Supplier<PeerLogin> inForce, PeerHandshake connect, PeerConnection connection) {
+        PeerLogin asked = inForce.get();
+        return asked.admits(connect, connection)
+                .thenCompose(isAdmitted -> Objects.equals(asked.wanted, inForce.get().wanted)
+                        ? CompletableFuture.completedFuture(isAdmitted)
+                        : check(inForce, connect, connection));
+    }
+
+    private CompletionStage<Boolean> admits(PeerHandshake connect, PeerConnection connection) {
         if (isByCertificate()) {
-            return admitsCertificate(handshake);
+            return CompletableFuture.completedFuture(admitsCertificate(connection.tls()));
         }
-        return wanted == null
-                || wanted.user().equals(connect.text("user"))
-                        && new Password(wanted.password()).matches(connect.text("pass"));
+        if (wanted == null || !wanted.user().equals(connect.text("user"))) {
+            return CompletableFuture.completedFuture(wanted == null);
+        }
+        return connection.checkPassword(new Password(wanted.password()), connect.text("pass"), SERVERS);
     }
 
     /** Whether servers authenticate by certificate, and that of {@code handshake} does not qualify. */
@@ -45,11 +66,6 @@ public record PeerLogin(
         boolean isOfKnownHost = tls.checkKnownUrls()
                 && knownUrls.stream().anyMatch(url -> CertificateNames.isForHost(certificate, url.host()));
         return isOfUser || isOfKnownHost;
-    }
-
-    /** Whether {@link #admits} is so expensive that it must be kept off the event loops. */
-    public boolean isSlow() {
-        return !isByCertificate() && wanted != null && new Password(wanted.password()).isExpensive();
     }
 
     private boolean isByCertificate() {

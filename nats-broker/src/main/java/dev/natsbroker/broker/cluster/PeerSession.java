@@ -6,6 +6,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.PeerOperations;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.refusal.RefusalCause;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the protocol operations of another server, depending on the connection type. Called on the connection's event loop. */
@@ -41,7 +42,9 @@ public abstract class PeerSession implements PeerOperations {
 
     /** The handshake did not complete in time. */
     public void handshakeTimedOut() {
-        connection.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+        ProtocolError error = ProtocolError.AUTHENTICATION_TIMEOUT;
+        RefusalCause cause = connectRequired() && !isDecoding() ? RefusalCause.LOGIN_UNDECIDED : error.cause();
+        connection.fail(error.text(), CloseReason.AUTHENTICATION_TIMEOUT, cause.of(error.text()));
     }
 
     /** Suspends decoding of the remote server's input while a decision is pending. */

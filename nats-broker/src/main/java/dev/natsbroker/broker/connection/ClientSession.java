@@ -375,6 +375,11 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     // ---- liveness ----
 
     @Override
+    public boolean isLoggingIn() {
+        return login.isDeciding();
+    }
+
+    @Override
     public long pingIntervalNanos() {
         return connection.settings().pingIntervalNanos();
     }

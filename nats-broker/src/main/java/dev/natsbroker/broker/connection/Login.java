@@ -37,6 +37,7 @@ import dev.natsbroker.broker.subject.SystemQueue;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Login implements Authentication.Peer {
     private static final int NONCE_BYTES = 11;
+
+    /** How long a client may wait for the hash of its password beyond the authentication timeout. */
+    private static final long PASSWORD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long PASSWORD_WAIT_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientProtocol session;
     private final ClientConnection connection;
@@ -112,12 +118,32 @@ public final class Login implements Authentication.Peer {
 
     private void startTimeout(long delayNanos) {
         loop.timers().cancel(timeout);
-        timeout = loop.timers().after(delayNanos + connection.settings().authTimeoutNanos(), () -> {
-            ProtocolError error = ProtocolError.AUTHENTICATION_TIMEOUT;
-            RefusalCause cause = isDeciding() ? RefusalCause.LOGIN_UNDECIDED : error.cause();
-            connection.fail(error, error.closeReason(), cause.of(error.text()));
-            connection.flush();
+        timeout = loop.timers().after(delayNanos + connection.settings().authTimeoutNanos(), this::timeOutAfterReads);
+    }
+
+    /** A busy loop reads its sockets first, in which the CONNECT may have waited. */
+    private void timeOutAfterReads() {
+        Timers.Timer expired = timeout;
+        long now = clients.clock().nanoTime();
+        loop.executeNext(() -> {
+            if (timeout == expired && !connection.isClosing()) {
+                timedOut(now);
+            }
         });
+    }
+
+    /** A client that waits for the server has not been late. One that has closed its output has probably given up. */
+    private void timedOut(long sinceNanos) {
+        if (awaitsPasswordCheck()
+                && !connection.inbound().hasEnded()
+                && clients.clock().nanoTime() - sinceNanos < PASSWORD_WAIT_NANOS) {
+            timeout = loop.timers().after(PASSWORD_WAIT_STEP_NANOS, () -> timedOut(sinceNanos));
+            return;
+        }
+        ProtocolError error = ProtocolError.AUTHENTICATION_TIMEOUT;
+        RefusalCause cause = isDeciding() ? RefusalCause.LOGIN_UNDECIDED : error.cause();
+        connection.fail(error, error.closeReason(), cause.of(error.text()));
+        connection.flush();
     }
 
     /** Whether the client is authenticated, and so may send operations other than CONNECT. */
@@ -130,9 +156,14 @@ public final class Login implements Authentication.Peer {
         return authentication.isLoggingIn();
     }
 
-    /** Whether {@link #logIn} may have to wait for a worker or a service. */
-    public boolean isExpensive() {
-        return clients.admission().get().isExpensive(credentials());
+    /** Whether authentication is in progress, and has had to wait for a password hash. */
+    public boolean awaitsPasswordCheck() {
+        return authentication.awaitsPasswordCheck();
+    }
+
+    /** The account for which {@link #logIn} may have to ask an auth callout or a resolver; null if the server decides alone. */
+    public @Nullable String delegatingAccount() {
+        return clients.admission().get().delegatingAccount(credentials());
     }
 
     /** Authenticates with the session's CONNECT options; the session resumes when the result is available. */
@@ -198,6 +229,7 @@ public final class Login implements Authentication.Peer {
         usePermissions(target.restrict(user.permissions()));
         useIdentity(user);
         loop.timers().cancel(timeout);
+        timeout = null;
         session.admitted();
     }
 

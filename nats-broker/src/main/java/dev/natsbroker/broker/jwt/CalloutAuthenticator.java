@@ -5,6 +5,8 @@ import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.ClaimedUser;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginAttempt;
+import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
@@ -16,10 +18,15 @@ import dev.natsbroker.broker.message.SignedUser;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Delegates the authentication of a port's peers to the auth callout, except for the users that are exempt from it. Thread-safe. */
 public final class CalloutAuthenticator implements Authenticator {
+    /** Connected peers, which a reload may have revoked, have turns of their own beside the new ones. */
+    private static final String AFTER_RELOAD = "after reload";
+
     private final ConfiguredAuthenticator configured;
     private final BrokerOptions options;
     private final CalloutOptions callout;
@@ -44,19 +51,27 @@ public final class CalloutAuthenticator implements Authenticator {
     }
 
     @Override
-    public CompletionStage<AuthResult> authenticate(Credentials credentials) {
-        return CompletableFuture.supplyAsync(() -> decide(configured.claim(credentials)), server.slow())
+    public CompletionStage<AuthResult> authenticate(Credentials credentials, LoginAttempt attempt) {
+        return CompletableFuture.supplyAsync(
+                        () -> decide(configured.claim(credentials), attempt),
+                        server.checks().signaturesOf(LoginChecks.NO_ACCOUNT, attempt))
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<AuthResult> decide(ClaimedUser claim) {
-        if (isOfService(claim)) {
-            return CompletableFuture.completedFuture(limited(claim.check()));
+    @Override
+    public @Nullable String delegatingAccount(Credentials credentials) {
+        ClaimedUser claim = configured.claim(credentials);
+        return isOfService(claim) || !isDelegated(claim) ? null : callout.account();
+    }
+
+    private CompletionStage<AuthResult> decide(ClaimedUser claim, LoginAttempt attempt) {
+        if (!isOfService(claim) && isDelegated(claim)) {
+            return ask(claim, attempt);
         }
-        if (!isDelegated(claim) && claim.check() instanceof AuthResult.Accepted accepted) {
-            return CompletableFuture.completedFuture(limited(accepted));
-        }
-        return ask(claim);
+        return claim.check(server.checks(), attempt)
+                .thenCompose(result -> isOfService(claim) || result instanceof AuthResult.Accepted
+                        ? CompletableFuture.completedFuture(limited(result))
+                        : ask(claim, attempt));
     }
 
     /** {@inheritDoc} Peers that the auth callout has admitted are submitted to it again; they stay connected until it responds. */
@@ -64,7 +79,10 @@ public final class CalloutAuthenticator implements Authenticator {
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         ClaimedUser claim = configured.claim(credentials);
         if (known.proof() instanceof LoginProof.Callout && isKnown(known.accountName())) {
-            return server.afterReload().add(known.proof(), () -> ask(claim));
+            return server.afterReload()
+                    .add(
+                            known.proof(),
+                            () -> ask(claim, server.checks().signatures().of(AFTER_RELOAD)));
         }
         return CompletableFuture.completedFuture(
                 isOfService(claim) || !isDelegated(claim)
@@ -89,7 +107,11 @@ public final class CalloutAuthenticator implements Authenticator {
                 || callout.allowedAccounts().contains(user.accountName());
     }
 
-    private CompletionStage<AuthResult> ask(ClaimedUser claim) {
+    private CompletionStage<AuthResult> ask(ClaimedUser claim, LoginAttempt attempt) {
+        return ask(claim, server.checks().signaturesOf(callout.account(), attempt));
+    }
+
+    private CompletionStage<AuthResult> ask(ClaimedUser claim, Executor slow) {
         Callouts.Service service = new Callouts.Service(callout.account(), callout.issuer(), callout.xkey());
         UserIdentity user = claim.identity();
         boolean proxyRequired = user == null ? options.authorization().proxyRequired() : user.proxyRequired();
@@ -97,6 +119,7 @@ public final class CalloutAuthenticator implements Authenticator {
                 service,
                 PasswordJwt.apply(claim.credentials()),
                 null,
+                slow,
                 answer -> CompletableFuture.completedFuture(limited(new AuthResult.Accepted(
                         identity(answer, claim.credentials()).requiringProxy(proxyRequired)))));
     }

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.CurveKey;
+import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the nats-server version that it is compatible with
  * @param cluster the name of its cluster; null if it is standalone
  * @param requests sends the requests to the services
- * @param slow signs and checks signatures, which takes a fraction of a millisecond each
+ * @param checks signs, and checks signatures and passwords
  * @param afterReload queues the requests for connected peers, across all ports and reloads
  */
 public record CalloutServer(
@@ -29,5 +29,5 @@ public record CalloutServer(
         ServiceRequests requests,
         BrokerClock clock,
         RandomGenerator random,
-        Executor slow,
+        LoginChecks checks,
         CalloutQueue afterReload) {}

@@ -79,14 +79,16 @@ final class Callouts {
      * Sends the auth callout request for a client.
      *
      * @param entry the user whose JWT it has presented; null outside of operator mode
+     * @param slow signs the request and verifies the response
      * @param accept decides whether the response is valid, or throws {@link InvalidTokenException}
      */
     CompletionStage<AuthResult> ask(
             Service service,
             Credentials credentials,
             @Nullable UserIdentity entry,
+            Executor slow,
             Function<Answer, CompletionStage<AuthResult>> accept) {
-        Executor slow = server.slow();
+
         String user = NKey.randomPublicKey(NKey.Type.USER, server.random());
         return CompletableFuture.supplyAsync(() -> request(service, user, credentials, entry), slow)
                 .thenCompose(request -> server.requests().ask(service.account(), SUBJECT, headers(service), request))

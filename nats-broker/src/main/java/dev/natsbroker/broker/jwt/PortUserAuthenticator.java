@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jwt;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginAttempt;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -18,13 +19,8 @@ public record PortUserAuthenticator(Authenticator configured, OperatorMode mode,
     }
 
     @Override
-    public CompletionStage<AuthResult> authenticate(Credentials credentials) {
-        return configured.authenticate(credentials).thenApply(this::untilAccountEnds);
-    }
-
-    @Override
-    public boolean isExpensive(Credentials credentials) {
-        return configured.isExpensive(credentials);
+    public CompletionStage<AuthResult> authenticate(Credentials credentials, LoginAttempt attempt) {
+        return configured.authenticate(credentials, attempt).thenApply(this::untilAccountEnds);
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jwt;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginAttempt;
+import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.UserIdentity;
@@ -27,26 +29,25 @@ public final class TokenAuthenticator implements Authenticator {
     private final @Nullable CalloutServer server;
     private final @Nullable Callouts callouts;
     private final @Nullable AccountResolver finder;
-    private final Executor slow;
+    private final LoginChecks checks;
 
     /**
      * @param server sends the auth callout requests of accounts; null when options are only checked
      * @param finder looks up accounts that {@code mode} lacks; null if there is no resolver
-     * @param slow checks signatures, which takes a fraction of a millisecond each
      */
     public TokenAuthenticator(
             OperatorMode mode,
             BrokerClock clock,
             @Nullable CalloutServer server,
             @Nullable AccountResolver finder,
-            Executor slow) {
+            LoginChecks checks) {
         this.users = new TokenUsers(mode.accounts(), mode::welcomes, clock);
         this.mode = mode;
         this.sentinel = mode.options().authorization().operator().defaultSentinel();
         this.server = server;
         this.callouts = server == null ? null : new Callouts(server, mode.options());
         this.finder = finder;
-        this.slow = slow;
+        this.checks = checks;
     }
 
     @Override
@@ -72,23 +73,39 @@ public final class TokenAuthenticator implements Authenticator {
     }
 
     @Override
-    public CompletionStage<AuthResult> authenticate(Credentials credentials) {
-        return CompletableFuture.supplyAsync(() -> decide(orSentinel(PasswordJwt.apply(credentials))), slow)
+    public CompletionStage<AuthResult> authenticate(Credentials credentials, LoginAttempt attempt) {
+        Executor slow = checks.signaturesOf(delegatingAccount(credentials), attempt);
+        return CompletableFuture.supplyAsync(() -> decide(orSentinel(PasswordJwt.apply(credentials)), slow), slow)
                 .thenCompose(Function.identity());
+    }
+
+    /** {@inheritDoc} The JWT is not verified yet, so invented accounts must not get turns of their own. */
+    @Override
+    public String delegatingAccount(Credentials credentials) {
+        String text = orSentinel(PasswordJwt.apply(credentials)).jwt();
+        if (text == null) {
+            return LoginChecks.NO_ACCOUNT;
+        }
+        try {
+            String account = TokenUsers.accountNamedBy(Token.readAgain(text, Token.Kind.USER));
+            return users.knowsAccount(account) ? account : LoginChecks.NO_ACCOUNT;
+        } catch (RuntimeException reportedByItsCheck) {
+            return LoginChecks.NO_ACCOUNT;
+        }
     }
 
     private Credentials orSentinel(Credentials credentials) {
         return credentials.jwt() == null && sentinel != null ? credentials.withJwt(sentinel) : credentials;
     }
 
-    private CompletionStage<AuthResult> decide(Credentials credentials) {
+    private CompletionStage<AuthResult> decide(Credentials credentials, Executor slow) {
         String text = credentials.jwt();
         if (text == null) {
             return CompletableFuture.completedFuture(new AuthResult.Rejected("authentication error - no user JWT"));
         }
         return unlessInvalid(() -> {
             Token user = Token.read(text, Token.Kind.USER);
-            return whenAccountIsKnown(user, next -> next.admit(user, text, credentials));
+            return whenAccountIsKnown(user, slow, next -> next.admit(user, text, credentials, slow));
         });
     }
 
@@ -106,14 +123,14 @@ public final class TokenAuthenticator implements Authenticator {
 
     /** Has the user's account looked up if it is new. {@code decision} runs in any case, with the authenticator that is current afterwards. */
     private CompletionStage<AuthResult> whenAccountIsKnown(
-            Token user, Function<TokenAuthenticator, CompletionStage<AuthResult>> decision) {
+            Token user, Executor slow, Function<TokenAuthenticator, CompletionStage<AuthResult>> decision) {
         String account = TokenUsers.accountNamedBy(user);
         return finder == null || users.knowsAccount(account) || !mode.welcomes(account)
                 ? decision.apply(this)
                 : finder.find(account, this).thenComposeAsync(next -> unlessInvalid(() -> decision.apply(next)), slow);
     }
 
-    private CompletionStage<AuthResult> admit(Token user, String text, Credentials credentials) {
+    private CompletionStage<AuthResult> admit(Token user, String text, Credentials credentials, Executor slow) {
         TrustedAccount account = users.accountOf(user);
         LoginProof.Jwt proof = new LoginProof.Jwt(text, credentials.isSignedBy(user.subject()));
         requireProof(user, account, proof);
@@ -128,8 +145,10 @@ public final class TokenAuthenticator implements Authenticator {
                         service,
                         credentials,
                         identity,
+                        slow,
                         answer -> whenAccountIsKnown(
                                 answer.user(),
+                                slow,
                                 next -> CompletableFuture.completedFuture(new AuthResult.Accepted(
                                         next.decided(answer, account, credentials, identity)))));
     }

@@ -188,6 +188,11 @@ public final class Inbound {
         }
     }
 
+    /** Whether the peer has closed its output while a decision was pending. */
+    public boolean hasEnded() {
+        return ended;
+    }
+
     private void stall(long nanos) {
         if (stalled || reader.isClosing()) {
             return;

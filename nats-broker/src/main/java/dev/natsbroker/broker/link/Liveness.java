@@ -14,6 +14,8 @@ public final class Liveness {
     /** Activity replaces a PING only while the measured round-trip time is younger than this. */
     private static final long RTT_VALID_NANOS = TimeUnit.HOURS.toNanos(1);
 
+    private static final long LOGIN_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** The connection of a client or of a server. */
     public interface Target {
         /** The time between two PINGs. */
@@ -27,6 +29,11 @@ public final class Liveness {
 
         /** Whether a rate limit has delayed its input since the previous call, so that a PONG may be unread. */
         default boolean wasThrottled() {
+            return false;
+        }
+
+        /** Whether its login is being checked: a client library expects the result next, and no PONG would be read. */
+        default boolean isLoggingIn() {
             return false;
         }
 
@@ -96,6 +103,10 @@ public final class Liveness {
     }
 
     private void fire() {
+        if (target.isLoggingIn()) {
+            schedule(LOGIN_WAIT_NANOS);
+            return;
+        }
         target.pingTimerFired();
         if (target.wasThrottled()) {
             unanswered = 0;

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lets the devices of an event loop take turns at the logins that need the worker or an auth callout. If a whole fleet asked at once, the requests
- * would time out in the queue of the service, NATS clients would wait behind them, and the worker would check the passwords of devices that have
- * given up. The window widens while results come quickly. Owned by that loop.
+ * Lets an account's devices on an event loop take turns at the logins that may need an auth callout. If a whole fleet asked at once, the requests
+ * would time out in the queue of the service, and NATS clients would wait behind them.
+ * The window widens while results come quickly. Owned by that loop.
  */
 final class LoginQueue {
 
@@ -30,11 +30,13 @@ final class LoginQueue {
 
     private final MqttLoop loop;
     private final int windowMin;
+    private final Runnable onEmpty;
     private final Set<Applicant> waiting = new LinkedHashSet<>();
     private final Map<Applicant, Long> startNanos = new HashMap<>();
     private int window;
 
-    LoginQueue(MqttLoop loop, int loopCount) {
+    LoginQueue(MqttLoop loop, int loopCount, Runnable onEmpty) {
+        this.onEmpty = onEmpty;
         this.loop = loop;
         this.windowMin = Math.max(1, WINDOW_MIN / loopCount);
         this.window = windowMin;
@@ -49,13 +51,16 @@ final class LoginQueue {
         return waiting.contains(applicant);
     }
 
-    /** The applicant, if it is one, is admitted or closed. */
+    /** The applicant is admitted or closed. */
     void remove(Applicant applicant) {
         waiting.remove(applicant);
         Long start = startNanos.remove(applicant);
         if (start != null) {
             adjustWindow(now() - start);
             loop.execute(this::startWaiting);
+        }
+        if (waiting.isEmpty() && startNanos.isEmpty()) {
+            onEmpty.run();
         }
     }
 

@@ -6,13 +6,16 @@ import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketCodec;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.runtime.HeapPlan;
+import java.util.HashMap;
+import java.util.Map;
 
 /** What the MQTT connections of one event loop share. Owned by that loop, except where noted. */
 final class LoopResources {
 
     private final MqttLoop loop;
     private final PartialPackets partialPackets;
-    private final LoginQueue logins;
+    private final int loopCount;
+    private final Map<String, LoginQueue> logins = new HashMap<>();
     private final PacketCodec v3 = new PacketCodec(false);
     private final PacketCodec v5 = new PacketCodec(true);
     private final byte[] subject = new byte[Topics.EXPANSION * Topics.LENGTH_MAX];
@@ -20,7 +23,7 @@ final class LoopResources {
 
     LoopResources(MqttLoop loop, int loopCount) {
         this.loop = loop;
-        this.logins = new LoginQueue(loop, loopCount);
+        this.loopCount = loopCount;
         this.partialPackets = new PartialPackets(HeapPlan.partialMqttPackets() / loopCount);
     }
 
@@ -28,8 +31,8 @@ final class LoopResources {
         return partialPackets;
     }
 
-    LoginQueue logins() {
-        return logins;
+    LoginQueue loginsOf(String account) {
+        return logins.computeIfAbsent(account, absent -> new LoginQueue(loop, loopCount, () -> logins.remove(account)));
     }
 
     MqttLoop loop() {

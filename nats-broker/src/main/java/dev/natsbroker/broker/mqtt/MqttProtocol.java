@@ -46,6 +46,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     private final Login login;
     private final PacketTrace trace;
     private final PacketReader reader;
+    private @Nullable LoginQueue loginQueue;
 
     private volatile ConnectOptions options = ConnectOptions.DEFAULTS;
     private volatile @Nullable String clientId;
@@ -116,10 +117,13 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
         connect = new ConnectRequest(packet, level, loop);
         clientId = connect.clientId();
         options = connection.complete(connect.credentials());
-        if (login.isExpensive()) {
-            awaitTurn();
-        } else {
+        startLoginTimeout();
+        String account = login.delegatingAccount();
+        if (account == null) {
             logIn();
+        } else {
+            loginQueue = resources.loginsOf(account);
+            loginQueue.add(this);
         }
     }
 
@@ -127,19 +131,25 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
         return new PacketWriter(connection, resources, trace, level.isV5(), requested);
     }
 
-    private void awaitTurn() {
+    private void startLoginTimeout() {
         loop.cancel(loginTimeout);
         loginTimeout = loop.after(LOGIN_TIMEOUT, () -> {
             String problem = "the login was not checked within " + LOGIN_TIMEOUT.toMinutes() + " minutes";
             connection.refused(Level.WARN, RefusalCause.LOGIN_UNDECIDED.of("Authentication Timeout: " + problem));
             close(new Disconnection(CloseReason.AUTHENTICATION_TIMEOUT, ReasonCode.SERVER_BUSY, problem));
         });
-        resources.logins().add(this);
     }
 
     /** Whether the login waits for those of other devices. */
     boolean awaitsTurn() {
-        return resources.logins().isWaiting(this);
+        return login.awaitsPasswordCheck() || loginQueue != null && loginQueue.isWaiting(this);
+    }
+
+    private void leaveLoginQueue() {
+        if (loginQueue != null) {
+            loginQueue.remove(this);
+            loginQueue = null;
+        }
     }
 
     @Override
@@ -149,7 +159,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
 
     @Override
     public void admitted() {
-        resources.logins().remove(this);
+        leaveLoginQueue();
         loop.cancel(loginTimeout);
         loginTimeout = null;
         limits = currentLimits();
@@ -267,7 +277,11 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
             writer.disconnect(told.code(), told.problem());
         }
         loop.cancel(loginTimeout);
-        resources.logins().remove(this);
+        if (reason == CloseReason.CLIENT_CLOSED && awaitsTurn()) {
+            connection.refused(
+                    Level.DEBUG, RefusalCause.LOGIN_UNDECIDED.of("The device has left before its login was checked"));
+        }
+        leaveLoginQueue();
         reader.close();
         if (lifecycle != null) {
             lifecycle.detach(packets == null ? Stages.done() : packets.close());

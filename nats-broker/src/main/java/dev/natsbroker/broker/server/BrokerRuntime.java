@@ -196,7 +196,8 @@ public final class BrokerRuntime {
 
     private ClusterService openCluster(
             SystemService system, ClientService clients, @Nullable WebSocketListener webSocket) {
-        ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
+        ClusterService others = services.add(
+                new ClusterService(server, auth::admission, logins.checks().passwords(), clients));
         others.watchLeafNodes(system.services().leafWatcher());
         if (webSocket != null) {
             others.acceptLeafNodesAt(webSocket);

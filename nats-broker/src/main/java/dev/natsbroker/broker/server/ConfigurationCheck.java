@@ -3,6 +3,7 @@ package dev.natsbroker.broker.server;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -26,7 +27,6 @@ import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ final class ConfigurationCheck {
         LocaleCheck.requireWorkingDirectory(given.jetStream(), environment.disk());
         BrokerClock clock = environment.clock();
         ServerLog log = environment.log();
-        Executor slowLogins = logins == null ? Runnable::run : logins.worker();
+        LoginChecks checks = logins == null ? LoginChecks.direct(clock) : logins.checks();
         CalloutServer callouts = logins == null ? null : logins.callouts();
         AccountResolver resolver = logins == null ? null : logins.resolver();
         VerifiedTokens tokens = logins == null ? new VerifiedTokens() : logins.tokens();
@@ -64,7 +64,7 @@ final class ConfigurationCheck {
         EventLoops.requireAvailable(options.engine().transport());
         AccountService.requireUsable(options, environment.random());
         TokenAuthenticator byJwt =
-                operator == null ? null : new TokenAuthenticator(operator, clock, callouts, resolver, slowLogins);
+                operator == null ? null : new TokenAuthenticator(operator, clock, callouts, resolver, checks);
         TlsOptions tls = options.tls();
         TlsOptions webSocketTls =
                 options.webSocket().enabled() ? options.webSocket().tls() : null;
@@ -75,7 +75,7 @@ final class ConfigurationCheck {
                         users -> byJwt == null
                                 ? withCallout(users, options, callouts)
                                 : withOperator(users, byJwt, clock),
-                        slowLogins),
+                        checks),
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),

@@ -106,17 +106,15 @@ class CertificateLoginTest {
 
     @Test
     void shouldRejectClientWithoutCertificate() {
-        AuthResult result = authenticator(UserOptions.of("a", null))
-                .claim(credentials("a", null, List.of()))
-                .check();
+        AuthResult result = Ports.check(authenticator(UserOptions.of("a", null)), credentials("a", null, List.of()));
         assertThat(result).isEqualTo(new AuthResult.Rejected("authentication error - User \"a\""));
     }
 
     private static String login(String certificate, @Nullable String password, UserOptions... users) throws Exception {
         ConfiguredAuthenticator authenticator = authenticator(users);
         Credentials credentials = credentials(null, password, List.of(read(certificate)));
-        assertThat(authenticator.isExpensive(credentials)).isTrue();
-        AuthResult result = authenticator.claim(credentials).check();
+        assertThat(Ports.isExpensive(authenticator, credentials)).isTrue();
+        AuthResult result = Ports.check(authenticator, credentials);
         return result instanceof AuthResult.Accepted accepted
                 ? String.valueOf(accepted.identity().name())
                 : ((AuthResult.Rejected) result).reason();

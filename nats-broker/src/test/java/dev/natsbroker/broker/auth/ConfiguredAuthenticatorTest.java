@@ -86,9 +86,9 @@ class ConfiguredAuthenticatorTest {
 
         @Test
         void shouldKnowWhichChecksAreExpensive() {
-            assertThat(authenticator.isExpensive(user("a", "x"))).isFalse();
-            assertThat(authenticator.isExpensive(user("nope", "x"))).isFalse();
-            assertThat(authenticator.isExpensive(user("h", "x"))).isTrue();
+            assertThat(Ports.isExpensive(authenticator, user("a", "x"))).isFalse();
+            assertThat(Ports.isExpensive(authenticator, user("nope", "x"))).isFalse();
+            assertThat(Ports.isExpensive(authenticator, user("h", "x"))).isTrue();
         }
     }
 
@@ -110,7 +110,7 @@ class ConfiguredAuthenticatorTest {
         void shouldCheckHashedToken() {
             ConfiguredAuthenticator hashed =
                     of(AuthorizationOptions.builder().token(SECRET_HASH).build());
-            assertThat(hashed.isExpensive(token("secret"))).isTrue();
+            assertThat(Ports.isExpensive(hashed, token("secret"))).isTrue();
             assertThat(accepted(hashed, token("secret")).accountName()).isEqualTo("$G");
             assertThat(rejected(hashed, token("other"))).startsWith("authentication error");
         }
@@ -140,7 +140,8 @@ class ConfiguredAuthenticatorTest {
             String standard = Base64.getEncoder().encodeToString(signature);
 
             assertThat(authenticator.requirements().nonceRequired()).isTrue();
-            assertThat(authenticator.isExpensive(nkey(key.publicKey(), url))).isTrue();
+            assertThat(Ports.isExpensive(authenticator, nkey(key.publicKey(), url)))
+                    .isTrue();
             UserIdentity identity = accepted(authenticator, nkey(key.publicKey(), url));
             assertThat(identity.name()).isEqualTo(key.publicKey());
             assertThat(identity.proof()).isEqualTo(new LoginProof.Signature(key.publicKey()));
@@ -372,13 +373,13 @@ class ConfiguredAuthenticatorTest {
     }
 
     private static UserIdentity accepted(ConfiguredAuthenticator authenticator, Credentials credentials) {
-        AuthResult result = authenticator.claim(credentials).check();
+        AuthResult result = Ports.check(authenticator, credentials);
         assertThat(result).isInstanceOf(AuthResult.Accepted.class);
         return ((AuthResult.Accepted) result).identity();
     }
 
     private static String rejected(ConfiguredAuthenticator authenticator, Credentials credentials) {
-        AuthResult result = authenticator.claim(credentials).check();
+        AuthResult result = Ports.check(authenticator, credentials);
         assertThat(result).isInstanceOf(AuthResult.Rejected.class);
         return ((AuthResult.Rejected) result).reason();
     }

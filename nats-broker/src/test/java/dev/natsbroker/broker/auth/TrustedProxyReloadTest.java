@@ -36,7 +36,9 @@ class TrustedProxyReloadTest {
                         .encodeToString(signer.sign(NONCE.getBytes(StandardCharsets.US_ASCII)));
         Credentials credentials =
                 new Credentials("a", "x", null, null, null, null, signature, NONCE, ConnectionType.STANDARD, List.of());
-        AuthResult result = before.admit(credentials).toCompletableFuture().join();
+        AuthResult result = before.admit(credentials, new LoginAttempt())
+                .toCompletableFuture()
+                .join();
         assertThat(result).isInstanceOf(AuthResult.Accepted.class);
         return after.readmit(credentials, ((AuthResult.Accepted) result).identity())
                 .toCompletableFuture()

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.HeldThread;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
@@ -45,6 +46,12 @@ final class EmbeddedServer implements TestServer {
                         .log(log)
                         .start(),
                 clock);
+    }
+
+    /** The same with a thread that the test holds. */
+    static EmbeddedServer start(String conf, HeldThread machine) {
+        ManualClock clock = new ManualClock(START);
+        return new EmbeddedServer(machine.start(options(conf), clock), clock);
     }
 
     /** The same on the real clock, for a server that has to come to an arrangement with another process. */

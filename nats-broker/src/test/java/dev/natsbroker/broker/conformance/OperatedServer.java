@@ -24,7 +24,22 @@ final class OperatedServer implements AutoCloseable {
 
     /** @param conf lines of nats.conf, with the resolver */
     OperatedServer(String conf, NKey... preloaded) {
-        server = TestServer.start(
+        this(TestServer.start(conf(conf, preloaded)));
+    }
+
+    /** @param server started with {@link #conf} */
+    OperatedServer(TestServer server) {
+        this.server = server;
+        system = new JetStreamWire(
+                server,
+                "\"jwt\":\"" + Tokens.user(SYSTEM, USER, "", "'bearer_token':true") + '"',
+                "\"headers\":true",
+                "\"no_responders\":true");
+    }
+
+    static String conf(String conf, NKey... preloaded) {
+        return String.join(
+                "\n",
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
                 "authorization { timeout: 20 }",
@@ -32,11 +47,6 @@ final class OperatedServer implements AutoCloseable {
                 Stream.concat(Stream.of(SYSTEM), Stream.of(preloaded))
                         .map(account -> account.publicKey() + ": " + Tokens.account(OPERATOR, account, "", ""))
                         .collect(Collectors.joining("\n", "resolver_preload {\n", "\n}")));
-        system = new JetStreamWire(
-                server,
-                "\"jwt\":\"" + Tokens.user(SYSTEM, USER, "", "'bearer_token':true") + '"',
-                "\"headers\":true",
-                "\"no_responders\":true");
     }
 
     /** A resolver that keeps all accounts in a folder, and may delete them. */

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.CurveKey;
+import dev.natsbroker.broker.auth.LoginAttempt;
+import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.auth.Ports;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -58,13 +60,16 @@ class CalloutCertificateTest {
                 this::answerNothing,
                 BrokerClock.system(),
                 RANDOM,
-                Runnable::run,
+                LoginChecks.direct(BrokerClock.system()),
                 new CalloutQueue(BrokerClock.system(), Runnable::run));
         CalloutAuthenticator authenticator =
                 new CalloutAuthenticator(Ports.ofClients(options), options, callout, server);
         Credentials credentials = new Credentials(
                 user, null, null, null, null, null, null, null, ConnectionType.STANDARD, List.of(certificate()));
-        return authenticator.authenticate(credentials).toCompletableFuture().join();
+        return authenticator
+                .authenticate(credentials, new LoginAttempt())
+                .toCompletableFuture()
+                .join();
     }
 
     private CompletableFuture<Optional<byte[]>> answerNothing(

@@ -17,7 +17,6 @@ import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -217,19 +216,16 @@ public final class Gateways implements AutoCloseable {
     }
 
     /** Checks a remote server's CONNECT. Calls {@code answer} with the reason for rejection or null, possibly on another thread. */
-    void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
-        if (settings.login().isSlow()) {
-            host.slowLogins().execute(() -> answer.accept(rejectionOf(connect, tls)));
-        } else {
-            answer.accept(rejectionOf(connect, tls));
-        }
+    void check(PeerHandshake connect, PeerConnection connection, Consumer<@Nullable String> answer) {
+        PeerLogin.check(() -> settings.login(), connect, connection)
+                .thenAccept(isAdmitted -> answer.accept(rejectionOf(connect, isAdmitted)));
     }
 
-    private @Nullable String rejectionOf(PeerHandshake connect, @Nullable TlsInfo tls) {
+    private static @Nullable String rejectionOf(PeerHandshake connect, boolean isAuthenticated) {
         if (connect.text("gateway").isEmpty()) {
             return "attempted to connect to gateway port";
         }
-        return settings.login().admits(connect, tls) ? null : ProtocolError.AUTHORIZATION_VIOLATION.text();
+        return isAuthenticated ? null : ProtocolError.AUTHORIZATION_VIOLATION.text();
     }
 
     /** Whether servers of the cluster {@code name} may connect. */

@@ -98,7 +98,7 @@ final class InboundGateway extends Gateway {
             return;
         }
         decide();
-        gateways.check(said, connection.tls(), rejection -> connection.loop().run(() -> checked(rejection)));
+        gateways.check(said, connection, rejection -> connection.loop().run(() -> checked(rejection)));
     }
 
     private void checked(@Nullable String rejection) {

@@ -104,7 +104,7 @@ final class Route extends PeerSession {
             return;
         }
         decide();
-        routes.check(said, connection.tls(), rejection -> connection.loop().run(() -> checked(rejection)));
+        routes.check(said, connection, rejection -> connection.loop().run(() -> checked(rejection)));
     }
 
     private void checked(@Nullable RouteRejection rejection) {

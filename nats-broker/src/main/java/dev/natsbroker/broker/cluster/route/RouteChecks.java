@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerHandshake;
-import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,7 @@ final class RouteChecks {
 
     /** Returns why the server that sent {@code connect} is rejected; null if it is accepted. */
     static @Nullable RouteRejection rejectionOfConnect(
-            PeerHandshake connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
+            PeerHandshake connect, boolean isAuthenticated, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
             return RouteRejection.told("attempted to connect to route port", CloseReason.WRONG_PORT);
         }
@@ -78,7 +77,7 @@ final class RouteChecks {
                     "Rejecting connection from gateway \"" + connect.text("gateway") + "\" on the Route port",
                     CloseReason.WRONG_PORT);
         }
-        if (!settings.login().admits(connect, tls)) {
+        if (!isAuthenticated) {
             return RouteRejection.told("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
         }
         ClusterName other = ClusterName.of(connect);

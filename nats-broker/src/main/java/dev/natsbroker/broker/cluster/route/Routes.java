@@ -8,12 +8,12 @@ import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
+import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -148,9 +147,9 @@ public final class Routes implements AutoCloseable {
     }
 
     /** Checks another server's CONNECT. Calls {@code answer} with the rejection or null, possibly on another thread. */
-    void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRejection> answer) {
-        Executor checker = settings.login().isSlow() ? host.slowLogins() : Runnable::run;
-        checker.execute(() -> answer.accept(RouteChecks.rejectionOfConnect(connect, tls, settings, name)));
+    void check(PeerHandshake connect, PeerConnection connection, Consumer<@Nullable RouteRejection> answer) {
+        PeerLogin.check(() -> settings.login(), connect, connection)
+                .thenAccept(isAdmitted -> answer.accept(RouteChecks.rejectionOfConnect(connect, isAdmitted, name)));
     }
 
     /** The listener for requests from other clusters. */

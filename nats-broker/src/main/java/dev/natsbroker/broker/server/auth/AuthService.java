@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the rules that authenticate connections, and has the accounts of operator mode reloaded when they change. Thread-safe to read. */
@@ -111,7 +112,7 @@ public final class AuthService implements Service {
 
     /** Its threads exist before the other services open, so they must be stopped even if one of those fails. */
     public void stopWorkers() {
-        logins.worker().shutdownNow();
+        logins.workers().forEach(ExecutorService::shutdownNow);
         renewal.close();
     }
 }

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.server.auth;
 
 import dev.natsbroker.broker.auth.CurveKey;
+import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.auth.PasswordChecks;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.ResolverLimits;
@@ -19,6 +21,7 @@ import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.monitoring.LoadedTls;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -27,6 +30,7 @@ import dev.natsbroker.broker.transport.TlsDialer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -37,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * The dependencies of authentication besides the options, for the lifetime of a server.
  *
  * @param serverId the server's public key
- * @param worker runs slow checks of passwords and signatures
+ * @param checks runs slow checks of passwords and signatures
+ * @param workers the threads of those checks
  * @param requests sends requests to services that clients provide
  * @param callouts the server's side of auth callouts; null if it uses none
  * @param tokens parses and verifies JWTs
@@ -45,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record LoginServices(
         String serverId,
-        ExecutorService worker,
+        LoginChecks checks,
+        List<ExecutorService> workers,
         ServerRequests requests,
         @Nullable CalloutServer callouts,
         VerifiedTokens tokens,
@@ -55,17 +61,29 @@ public record LoginServices(
         BrokerClock clock = environment.clock();
         RandomGenerator random = environment.random();
         ExecutorService worker = environment.machine().thread("nats-auth");
+        // Any stranger can keep these threads busy, so they leave half of the processors to the event loops.
+        int hashThreads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        ExecutorService hashing = environment.machine().occasionalThreads("nats-passwords", hashThreads);
+        LoginChecks checks = new LoginChecks(new FairExecutor(worker), new PasswordChecks(hashing, hashThreads, clock));
+        List<ExecutorService> workers = List.of(worker, hashing);
         ServerRequests requests = new ServerRequests(random);
         if (given.authorization().callout() == null
                 && !given.authorization().operator().isEnabled()) {
             // Only a server that signs something needs a full key pair, which is slow to generate.
             return new LoginServices(
-                    NKey.randomPublicKey(NKey.Type.SERVER, random), worker, requests, null, new VerifiedTokens(), null);
+                    NKey.randomPublicKey(NKey.Type.SERVER, random),
+                    checks,
+                    workers,
+                    requests,
+                    null,
+                    new VerifiedTokens(),
+                    null);
         }
         NKey key = NKey.generate(NKey.Type.SERVER, random);
         return new LoginServices(
                 key.publicKey(),
-                worker,
+                checks,
+                workers,
                 requests,
                 new CalloutServer(
                         key,
@@ -76,8 +94,8 @@ public record LoginServices(
                         requests,
                         clock,
                         random,
-                        worker,
-                        new CalloutQueue(clock, worker)),
+                        checks,
+                        new CalloutQueue(clock, checks.signatures())),
                 new VerifiedTokens(),
                 resolver(given, requests, clock, environment.log()));
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.server.cluster;
 
 import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.auth.PasswordChecks;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerStatistics;
@@ -51,7 +52,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,11 +77,14 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
      * Opens the configured ports.
      *
      * @param admission the rules that authenticate leaf nodes
-     * @param slowLogins runs slow checks of passwords
+     * @param passwords runs slow checks of passwords
      * @param clients learn the addresses of the other servers
      */
     public ClusterService(
-            ServerContext server, Supplier<ConnectionAdmission> admission, Executor slowLogins, ClientService clients) {
+            ServerContext server,
+            Supplier<ConnectionAdmission> admission,
+            PasswordChecks passwords,
+            ClientService clients) {
         Environment environment = server.environment();
         BrokerOptions options = server.options();
         this.broker = server.view();
@@ -93,7 +96,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 server.log(),
                 environment.random(),
                 broker.clients()::nextId,
-                slowLogins);
+                passwords);
         this.extension = new JetStreamExtension(broker::options, this::eligibility, server.log());
         this.routes = options.cluster().enabled() ? openRoutes() : null;
         this.leafNodes = openLeafNodes(admission);

@@ -65,8 +65,13 @@ public class Machine {
 
     /** A single-threaded executor whose thread exists only while there is work. */
     public ExecutorService occasionalThread(String name) {
+        return occasionalThreads(name, 1);
+    }
+
+    /** An executor whose threads exist only while there is work. */
+    public ExecutorService occasionalThreads(String name, int count) {
         ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+                new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
         executor.allowCoreThreadTimeOut(true);
         executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the server is stopping
         return executor;
