@@ -51,7 +51,7 @@ final class ConsoleRelay {
     }
 
     void start() {
-        LaneIntake intake = context.intake();
+        LaneIntake intake = context.tenantIntake();
         LaneReceiver responder = services.responder(system, PREFIX);
         context.subscribe(view.accounts().defaultAccount(), PREFIX + "SERVER.>", SID, intake.localSinkOf(this::relay));
         context.subscribe(system, replyPrefix + '>', SID, intake.sinkOf(this::relayResponse));

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Periodically requests account JWTs from the other servers, because this one may have been offline when an operator pushed them. Owned by the
- * lane; files are read and written by the worker.
+ * lane; files are read and written by the thread for commands.
  */
 final class ClaimsSync implements LaneReceiver {
     private static final String PACK = SystemRequest.PREFIX + "CLAIMS.PACK";
@@ -75,7 +75,7 @@ final class ClaimsSync implements LaneReceiver {
     }
 
     private void work(Runnable task) {
-        context.worker().execute(() -> {
+        context.commands().execute(() -> {
             try {
                 task.run();
             } catch (IllegalArgumentException | UncheckedIOException e) {

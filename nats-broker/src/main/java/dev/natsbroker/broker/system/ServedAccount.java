@@ -2,6 +2,7 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
@@ -21,7 +22,7 @@ import java.util.Map;
  * and removes.
  */
 final class ServedAccount implements LaneReceiver {
-    /** The maximum pending requests of one {@linkplain SystemRequest#requester requester}; a client has to retry any beyond that. */
+    /** The maximum pending requests of one kind and {@linkplain SystemRequest#requester requester}; a client has to retry any beyond that. */
     private static final int WAITING_MAX = 256;
 
     private static final byte[] SID = {'s'};
@@ -32,17 +33,29 @@ final class ServedAccount implements LaneReceiver {
 
     private record Sender(String acc) {}
 
+    private record Share(String requester, SystemRequest.Kind kind) {
+        static Share of(SystemRequest request) {
+            return new Share(request.requester(), request.kind());
+        }
+    }
+
     private final SystemServices services;
     private final Account account;
     private final String prefix;
     private final List<Subscription> subscriptions = new ArrayList<>();
-    private final Map<String, Integer> waiting = new HashMap<>();
+    private final Map<Share, Integer> waiting = new HashMap<>();
 
     /** @param prefix how the subjects of its requests begin */
     ServedAccount(SystemServices services, Account account, String prefix) {
         this.services = services;
         this.account = account;
         this.prefix = prefix;
+    }
+
+    LaneIntake intake() {
+        return account.isSystem()
+                ? services.context().intake()
+                : services.context().tenantIntake();
     }
 
     void subscribe(MessageSink sink, List<byte[]> subjects) {
@@ -59,10 +72,11 @@ final class ServedAccount implements LaneReceiver {
 
     @Override
     public void receive(Message message) {
-        String requester = requesterOf(message);
-        if (waiting.getOrDefault(requester, 0) < WAITING_MAX) {
-            waiting.merge(requester, 1, Integer::sum);
-            services.begin(this, new SystemRequest(account, requester, message, prefix));
+        SystemRequest request = new SystemRequest(account, requesterOf(message), message, prefix);
+        Share share = Share.of(request);
+        if (waiting.getOrDefault(share, 0) < WAITING_MAX) {
+            waiting.merge(share, 1, Integer::sum);
+            services.begin(this, request);
         }
     }
 
@@ -82,7 +96,7 @@ final class ServedAccount implements LaneReceiver {
 
     /** Completes a request, possibly without a response. */
     void finish(SystemRequest request, byte[] headers, List<byte[]> answers) {
-        waiting.computeIfPresent(request.requester(), (requester, count) -> count == 1 ? null : count - 1);
+        waiting.computeIfPresent(Share.of(request), (share, count) -> count == 1 ? null : count - 1);
         if (request.reply().length > 0) {
             Publisher publisher = services.context().publishers().apply(account);
             OutboundMessage outbound = new OutboundMessage();

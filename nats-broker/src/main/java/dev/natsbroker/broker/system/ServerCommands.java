@@ -7,6 +7,7 @@ import dev.natsbroker.broker.json.Unsigned;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.CloseReason;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param reload as in {@link Administration}
  */
 record ServerCommands(BrokerView view, @Nullable Runnable reload) {
+    static final List<String> NAMES = List.of("RELOAD", "KICK", "LDM");
+
     /** The connection that a command targets. */
     private record Target(@Unsigned long cid) {}
 

@@ -70,7 +70,7 @@ final class SubscriberQueries implements LaneReceiver {
             return;
         }
         SubscriberCount question = SubscriberCount.ofText(origin.account(), request.body());
-        countHere(question, here -> askOthers(question, here.orElse(0), finish));
+        countHere(request, question, here -> askOthers(question, here.orElse(0), finish));
     }
 
     private void answerServer(SystemRequest request, Consumer<List<byte[]>> finish) {
@@ -82,11 +82,11 @@ final class SubscriberQueries implements LaneReceiver {
         }
         // A nats-server expects one answer from each server with clients of the account, so a 0 from any other server
         // would displace one.
-        countHere(question, here -> finish.accept(here.isPresent() ? answerOf(here.getAsInt()) : List.of()));
+        countHere(request, question, here -> finish.accept(here.isPresent() ? answerOf(here.getAsInt()) : List.of()));
     }
 
-    private void countHere(SubscriberCount question, Consumer<OptionalInt> onLane) {
-        context.worker().execute(() -> {
+    private void countHere(SystemRequest request, SubscriberCount question, Consumer<OptionalInt> onLane) {
+        context.worker().of(request.requester()).execute(() -> {
             OptionalInt count = question.in(context.view().accounts());
             context.lane().execute(() -> onLane.accept(count));
         });

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ProcessStats;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -20,8 +21,10 @@ import java.util.function.Function;
  *
  * @param lane receives the requests and sends the responses
  * @param intake delivers messages to the lane
+ * @param tenantIntake the same for the requests of other accounts, which must not displace those of the system account
  * @param publishers publish from the lane to each account
  * @param worker processes requests and collects statistics, one at a time
+ * @param commands executes what changes the server or its accounts, so that a revocation waits for no monitoring page
  */
 public record SystemContext(
         BrokerView view,
@@ -29,8 +32,10 @@ public record SystemContext(
         ProcessStats process,
         Lane lane,
         LaneIntake intake,
+        LaneIntake tenantIntake,
         Function<Account, Publisher> publishers,
-        Executor worker) {
+        FairExecutor worker,
+        Executor commands) {
     private static final byte[] NO_HEADERS = {};
 
     /** Subscribes for the life of the server; {@code sid} tells the subscribers apart in {@code /subsz}. Any thread. */

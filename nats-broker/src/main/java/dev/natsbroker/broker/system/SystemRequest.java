@@ -22,6 +22,16 @@ public final class SystemRequest {
     private static final String OLD_PREFIX = "$SYS.";
     private static final byte[] ACCEPT_ENCODING = "Accept-Encoding:".getBytes(StandardCharsets.US_ASCII);
 
+    /** Each kind has its own limit of waiting requests. */
+    enum Kind {
+        /** Reads the state of the server. */
+        QUERY,
+        /** Reads the JWT of one account; any stranger's login can make another server ask for that. */
+        LOOKUP,
+        /** Administers the server or its accounts. */
+        COMMAND
+    }
+
     private final Account account;
     private final String requester;
     private final String subject;
@@ -85,6 +95,13 @@ public final class SystemRequest {
         RequestOptions.Table table = new RequestOptions.Table();
         List.of(names).forEach(name -> table.text(name, name));
         return table.read(body).query();
+    }
+
+    Kind kind() {
+        if (token(2).equals("CLAIMS")) {
+            return token(3).equals("LOOKUP") ? Kind.LOOKUP : Kind.COMMAND;
+        }
+        return token(0).equals("CLAIMS") || ServerCommands.NAMES.contains(token(2)) ? Kind.COMMAND : Kind.QUERY;
     }
 
     /** Whether a monitoring page is requested, so that the response may be large. */

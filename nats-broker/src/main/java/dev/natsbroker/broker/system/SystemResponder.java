@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the response to each system request. That may be slow and query lanes and event loops, so it must not be called on one of those. Used
- * by one thread at a time.
+ * by one thread for queries, and by one for the other requests.
  */
 record SystemResponder(
         BrokerView view,

@@ -19,12 +19,13 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves system requests: those of operators in the system account, and those that every account may send about itself. Requests are received
- * and responses sent on the control lane; a dedicated thread processes them in between, one at a time.
+ * and responses sent on the control lane; in between, the accounts take turns on one thread, and commands have another.
  */
 public final class SystemServices {
 
@@ -59,8 +60,6 @@ public final class SystemServices {
             "PROFILEZ",
             "IPQUEUESZ",
             "RAFTZ");
-
-    private static final List<String> COMMANDS = List.of("RELOAD", "KICK", "LDM");
 
     private static final List<String> ABOUT_ACCOUNTS =
             List.of("CONNZ", "SUBSZ", "LEAFZ", "JSZ", "INFO", "STATZ", "CONNS", "FINDINGSZ");
@@ -193,14 +192,14 @@ public final class SystemServices {
 
     private ServedAccount serve(Account account) {
         ServedAccount made = new ServedAccount(this, account, SystemRequest.PREFIX);
-        made.subscribe(context.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
-        made.subscribe(context.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
+        made.subscribe(made.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
+        made.subscribe(made.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
         ofParts.values().forEach(request -> subscribe(made, request.subjectsOf(account)));
         return made;
     }
 
     private void subscribe(ServedAccount receiver, List<String> requests) {
-        receiver.subscribe(context.intake().sinkOf(receiver), subjectsOf(requests));
+        receiver.subscribe(receiver.intake().sinkOf(receiver), subjectsOf(requests));
     }
 
     private static List<byte[]> subjectsOf(List<String> requests) {
@@ -222,7 +221,7 @@ public final class SystemServices {
         String own = "SERVER." + view.serverId() + '.';
         List<String> subjects = new ArrayList<>(List.of("SERVER.PING"));
         OF_SERVERS.forEach(name -> subjects.addAll(List.of("SERVER.PING." + name, own + name)));
-        COMMANDS.forEach(name -> subjects.add(own + name));
+        ServerCommands.NAMES.forEach(name -> subjects.add(own + name));
         ABOUT_ACCOUNTS.forEach(name -> subjects.add("ACCOUNT.*." + name));
         subjects.addAll(aboutClaims);
         return subjects;
@@ -251,7 +250,7 @@ public final class SystemServices {
                 && request.subject().equals(SystemRequest.PREFIX + "SERVER.PING")) {
             events.publishStatsSoon(); // this is how nats-server's meta leader discovers the servers
         }
-        context.worker().execute(() -> {
+        executorOf(request).execute(() -> {
             Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;
             List<byte[]> payloads =
                     answers(request).stream().map(encoding::encode).toList();
@@ -263,6 +262,15 @@ public final class SystemServices {
                     })
                     .join();
         });
+    }
+
+    /** An operator's query passes the thread for commands, so that it sees what the commands before it have changed. */
+    private Executor executorOf(SystemRequest request) {
+        if (request.kind() != SystemRequest.Kind.QUERY) {
+            return context.commands();
+        }
+        Executor turns = context.worker().of(request.requester());
+        return request.account().isSystem() ? task -> context.commands().execute(() -> turns.execute(task)) : turns;
     }
 
     private List<byte[]> answers(SystemRequest request) {

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -24,10 +25,15 @@ import java.util.function.Supplier;
 public record ApiContext(
         Lane lane,
         LaneIntake intake,
-        Executor writer,
+        FairExecutor writer,
         BrokerClock clock,
         Supplier<String> ids,
         ServerLog log,
         JetStreamOptions options,
         String serverName,
-        String serverVersion) {}
+        String serverVersion) {
+    /** The writer, in the turns of the account that has sent the request. */
+    Executor writerFor(ApiRequest request) {
+        return writer.of(request.served().name());
+    }
+}

@@ -9,17 +9,22 @@ import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Queues API requests from arrival to response. Each sender's requests start in arrival order, and senders are served round-robin, so a client
- * that sends expensive requests or does not read its responses delays only itself. Excess requests are rejected. Owned by the control lane.
+ * Queues API requests from arrival to response. Each sender's requests start in arrival order, and accounts and their senders are served
+ * round-robin, so a client that sends expensive requests or does not read its responses delays only itself. Excess requests are rejected; each limit
+ * has the reserve of a {@link SharedLimit}. Owned by the control lane.
  */
 final class ApiQueue {
     /** Maximum total {@link ApiEndpoint#weight} of the requests in progress. */
@@ -51,7 +56,7 @@ final class ApiQueue {
         }
     }
 
-    /** The queued and running requests of one connection or of all. */
+    /** The queued and running requests of one connection, of one account, or of all. */
     private static final class Load {
         private int infos;
         private int others;
@@ -67,20 +72,38 @@ final class ApiQueue {
             bytes += (long) more * entry.request.size();
         }
 
+        int count(boolean isInfo) {
+            return isInfo ? infos : others;
+        }
+
         boolean isNothing() {
             return infos == 0 && others == 0;
         }
     }
 
-    /** A sender of requests; all requests of unknown origin share one. */
+    /** An account that has requests. */
+    private static final class Tenant {
+        private final String name;
+        private final Map<Object, Sender> senders = new IdentityHashMap<>();
+        private final Deque<Sender> turns = new ArrayDeque<>();
+        private final Load load = new Load();
+
+        Tenant(String name) {
+            this.name = name;
+        }
+    }
+
+    /** A sender of requests; an account's requests of unknown origin share one. */
     private static final class Sender {
+        private final Tenant tenant;
         private final Object key;
         private final Deque<Entry> waiting = new ArrayDeque<>();
         private final Load load = new Load();
         private boolean isPaused;
         private boolean isInTurn;
 
-        Sender(Object key) {
+        Sender(Tenant tenant, Object key) {
+            this.tenant = tenant;
             this.key = key;
         }
     }
@@ -90,8 +113,8 @@ final class ApiQueue {
     private final int othersMax;
     private final long bytesMax;
     private final Consumer<Entry> work;
-    private final Map<Object, Sender> senders = new IdentityHashMap<>();
-    private final Deque<Sender> turns = new ArrayDeque<>();
+    private final Map<String, Tenant> tenants = new HashMap<>();
+    private final Set<Tenant> turns = new LinkedHashSet<>();
     private final Load all = new Load();
     private final HeapAllowance allowance = new HeapAllowance(HeapPlan.API_REQUESTS, () -> all.bytes);
     private final AtomicInteger waitingInfos = new AtomicInteger();
@@ -116,19 +139,14 @@ final class ApiQueue {
     /** Starts or queues a request; returns false if the queue is full. */
     boolean offer(ApiEndpoint endpoint, ApiRequest request) {
         MessageSender origin = request.origin();
-        Object key = origin == null ? this : origin;
-        Sender sender = senders.get(key);
-        boolean isInfo = endpoint.isInfo();
-        if (isFull(all, isInfo, request, 1) || sender != null && isFull(sender.load, isInfo, request, 2)) {
+        Tenant tenant = tenants.computeIfAbsent(request.served().name(), Tenant::new);
+        Sender sender = tenant.senders.computeIfAbsent(origin == null ? this : origin, key -> new Sender(tenant, key));
+        if (!hasPlace(sender, endpoint.isInfo()) || !hasMemory(sender, request.size())) {
+            forgetIfIdle(sender);
             return false;
         }
-        if (sender == null) {
-            sender = new Sender(key);
-            senders.put(key, sender);
-        }
         Entry entry = new Entry(endpoint, request, sender);
-        all.add(entry, 1);
-        sender.load.add(entry, 1);
+        count(entry, 1);
         sender.waiting.add(entry);
         waitingLike(entry).incrementAndGet();
         giveTurn(sender);
@@ -137,17 +155,41 @@ final class ApiQueue {
     }
 
     /** One sender may use only a share of each limit, to leave capacity for others; it may fill a short queue. */
-    private boolean isFull(Load load, boolean isInfo, ApiRequest request, int part) {
-        int count = isInfo ? load.infos : load.others;
-        int countMax = isInfo ? infosMax : othersMax;
-        return count >= Math.max(countMax / part, Math.min(countMax, SHORT))
-                || !load.isNothing() && load.bytes + request.size() > Math.min(bytesMax, allowance.room()) / part;
+    private boolean hasPlace(Sender sender, boolean isInfo) {
+        int max = isInfo ? infosMax : othersMax;
+        return sender.load.count(isInfo) < Math.max(max / 2, Math.min(max, SHORT))
+                && SharedLimit.allows(max, all.count(isInfo), sender.tenant.load.count(isInfo), 1);
+    }
+
+    private boolean hasMemory(Sender sender, int size) {
+        if (all.isNothing()) {
+            return true;
+        }
+        long max = Math.min(bytesMax, allowance.room());
+        return (sender.load.isNothing() || sender.load.bytes + size <= max / 2)
+                && SharedLimit.allows(max, all.bytes, sender.tenant.load.bytes, size);
+    }
+
+    private void count(Entry entry, int more) {
+        all.add(entry, more);
+        entry.sender.tenant.load.add(entry, more);
+        entry.sender.load.add(entry, more);
+    }
+
+    private void forgetIfIdle(Sender sender) {
+        if (sender.load.isNothing()) {
+            sender.tenant.senders.remove(sender.key);
+        }
+        if (sender.tenant.senders.isEmpty()) {
+            tenants.remove(sender.tenant.name);
+        }
     }
 
     private void giveTurn(Sender sender) {
         if (!sender.isInTurn && !sender.isPaused && !sender.waiting.isEmpty()) {
             sender.isInTurn = true;
-            turns.add(sender);
+            sender.tenant.turns.add(sender);
+            turns.add(sender.tenant);
         }
     }
 
@@ -165,46 +207,68 @@ final class ApiQueue {
 
     /** Starts the next request of the sender whose turn it is; returns whether more may be ready to start. */
     private boolean beginOne() {
-        Sender sender = turns.peek();
-        Entry entry = sender == null ? null : sender.waiting.peek();
-        if (sender == null || entry == null) {
+        Tenant tenant = nextWithRoom();
+        if (tenant == null) {
             return false;
         }
-        int weight = entry.endpoint.weightOf(entry.request);
-        if (all.running > 0 && all.running + weight > RUNNING_MAX) {
-            return false;
+        int weight = nextWeightOf(tenant);
+        Sender sender = tenant.turns.remove();
+        turns.remove(tenant);
+        if (!tenant.turns.isEmpty()) {
+            turns.add(tenant);
         }
-        turns.remove();
         sender.isInTurn = false;
         if (sender.load.running > 0 && sender.load.running + weight > RUNNING_OF_SENDER_MAX) {
             return true; // the sender gets a turn when one of its requests finishes
         }
-        sender.waiting.remove();
+        Entry entry = sender.waiting.remove();
         waitingLike(entry).decrementAndGet();
         running.incrementAndGet();
-        entry.weight = weight;
-        all.running += weight;
-        sender.load.running += weight;
+        addWeight(entry, weight);
         giveTurn(sender);
         entry.request.answerBytes().thenAcceptAsync(bytes -> lighten(entry, bytes), lane);
         work.accept(entry);
         return true;
     }
 
+    /** Others pass an account only into the reserve, and only while it has requests in progress: else a heavy request might never start. */
+    private @Nullable Tenant nextWithRoom() {
+        boolean isFirst = true;
+        for (Tenant tenant : turns) {
+            int weight = nextWeightOf(tenant);
+            if (all.running == 0
+                    || isFirst && all.running + weight <= RUNNING_MAX
+                    || SharedLimit.isInReserve(RUNNING_MAX, all.running, tenant.load.running, weight)) {
+                return tenant;
+            }
+            if (tenant.load.running == 0) {
+                break;
+            }
+            isFirst = false;
+        }
+        return null;
+    }
+
+    private static int nextWeightOf(Tenant tenant) {
+        Entry next = tenant.turns.element().waiting.element();
+        return next.endpoint.weightOf(next.request);
+    }
+
     /** A small response that waits for a commit releases its weight, so that other requests can share that commit. */
     private void lighten(Entry entry, int answerBytes) {
         int spare = entry.weight - 1 - answerBytes / ApiEndpoint.BYTES_OF_UNIT;
         if (spare > 0) {
-            release(entry, spare);
+            addWeight(entry, -spare);
             giveTurn(entry.sender);
             beginNext();
         }
     }
 
-    private void release(Entry entry, int weight) {
-        entry.weight -= weight;
-        all.running -= weight;
-        entry.sender.load.running -= weight;
+    private void addWeight(Entry entry, int more) {
+        entry.weight += more;
+        all.running += more;
+        entry.sender.tenant.load.running += more;
+        entry.sender.load.running += more;
     }
 
     /**
@@ -215,11 +279,10 @@ final class ApiQueue {
     void finished(Entry entry, long pauseNanos) {
         Sender sender = entry.sender;
         running.decrementAndGet();
-        all.add(entry, -1);
-        sender.load.add(entry, -1);
-        release(entry, entry.weight);
+        count(entry, -1);
+        addWeight(entry, -entry.weight);
         if (sender.load.isNothing()) {
-            senders.remove(sender.key);
+            forgetIfIdle(sender);
         } else if (pauseNanos > 0 && !sender.isPaused) {
             pause(sender, pauseNanos);
         } else {

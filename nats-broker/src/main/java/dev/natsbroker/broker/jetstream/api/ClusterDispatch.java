@@ -74,8 +74,8 @@ final class ClusterDispatch {
     private final ClusterNode node;
     private final ExtensionGuard guard;
     private final BiConsumer<ApiEndpoint, ApiRequest> queue;
-    private int waiting;
-    private long waitingBytes;
+    private final SharedLimit waiting = new SharedLimit(WAITING_MAX);
+    private final SharedLimit waitingBytes = new SharedLimit(WAITING_BYTES_MAX);
 
     /** @param queue receives the requests that this server handles */
     ClusterDispatch(
@@ -211,7 +211,8 @@ final class ClusterDispatch {
     private CompletableFuture<?> awaitLeader(Received received) {
         ApiEndpoint endpoint = received.endpoint;
         ApiRequest request = received.request;
-        if (waiting >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
+        String account = request.served().name();
+        if (!waiting.allows(account, 1) || !waitingBytes.allows(account, 1)) {
             reject(received);
             return DONE;
         }
@@ -219,8 +220,8 @@ final class ClusterDispatch {
         ClusterMember member = node.member();
         Set<String> online =
                 member == null ? Set.of() : member.meta().livePeers().online().keySet();
-        waiting++;
-        waitingBytes += request.size();
+        waiting.add(account, 1);
+        waitingBytes.add(account, request.size());
         if (member == null) { // only a member can tell the leader what its client may do
             node.attempts()
                     .await(ELECTION_TIMEOUT.plus(TIMEOUT), () -> node.member() != null)
@@ -232,8 +233,8 @@ final class ClusterDispatch {
                 .await(ELECTION_TIMEOUT, () -> hasLeader.getAsBoolean() || !expectsLeader(stream))
                 .thenCompose(isOver -> node.attempts().await(timeoutFor(stream), hasLeader))
                 .thenCompose(isFound -> {
-                    waiting--;
-                    waitingBytes -= request.size();
+                    waiting.add(account, -1);
+                    waitingBytes.add(account, -request.size());
                     Leader leader = leaderFor(endpoint, request);
                     if (received.state != State.OPEN) {
                         return DONE;

@@ -190,7 +190,9 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
                                 .filter(stream ->
                                         !infos.containsKey(stream.config().name()))
                                 .toList())
-                        .thenApplyAsync(offline -> infosOf(streams, infos, offline, member), context.writer()));
+                        .thenApplyAsync(
+                                offline -> infosOf(streams, infos, offline, member),
+                                context.writer().of(account)));
     }
 
     /** A stream whose servers are offline is both shown and missing, as in nats-server. */

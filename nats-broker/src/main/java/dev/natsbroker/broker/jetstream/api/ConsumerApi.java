@@ -87,7 +87,7 @@ record ConsumerApi(ApiContext context) {
                                 .inline(page.paging())
                                 .member("consumers", page.items())
                                 .build(),
-                        context.writer());
+                        context.writerFor(request));
     }
 
     private CompletionStage<ApiResponse> info(ApiRequest request) {

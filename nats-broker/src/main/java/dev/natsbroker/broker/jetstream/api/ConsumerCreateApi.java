@@ -128,7 +128,7 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
                 && new DestinationGuard(request).mayRequest("CONSUMER.RESET." + wanted.stream() + '.' + config.name());
         return stream.submit(consumers -> consumers.stream().operations().prepare(config, filter, covered))
                 .thenCompose(ready -> ready.isLong()
-                        ? CompletableFuture.supplyAsync(ready::sort, context.writer())
+                        ? CompletableFuture.supplyAsync(ready::sort, context.writerFor(request))
                         : CompletableFuture.completedFuture(ready.sort()))
                 .thenCompose(ready -> stream.ask(consumers -> ready.during(() -> {
                     StreamIdentity.check(request, consumers.stream(), config);

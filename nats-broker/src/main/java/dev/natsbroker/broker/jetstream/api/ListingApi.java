@@ -47,7 +47,7 @@ record ListingApi(ApiContext context) {
                     ConsumerEntry consumer = consumers.require(request.token(CONSUMER));
                     return consumers.whenShown(List.of(consumer), PendingPage.of(consumer, wanted));
                 })
-                .thenApplyAsync(PendingPage::response, context.writer());
+                .thenApplyAsync(PendingPage::response, context.writerFor(request));
     }
 
     private CompletionStage<ApiResponse> subjects(ApiRequest request) {
@@ -55,7 +55,7 @@ record ListingApi(ApiContext context) {
         StreamEntry stream = request.entry(STREAM);
         return stream.submit(consumers -> consumers.stream().operations().subjects(level.filter(), level))
                 .thenCompose(visited -> stream.submit(consumers -> consumers.whenShown(level)))
-                .thenApplyAsync(SubjectLevel::response, context.writer());
+                .thenApplyAsync(SubjectLevel::response, context.writerFor(request));
     }
 
     private static PendingRequest readPending(ApiRequest request) {

@@ -105,12 +105,13 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
                                 .filter(stream -> !entryOf.apply(stream).wasNeverMade())
                                 .toList(),
                         page -> infosOf(
+                                account.name(),
                                 page.items().stream().map(entryOf).toList(),
                                 page.offset() == 0 ? unreadable : Map.of())));
     }
 
     /** The streams are queried concurrently, each on its lane. */
-    private CompletableFuture<Infos> infosOf(List<StreamEntry> entries, Map<String, String> offline) {
+    private CompletableFuture<Infos> infosOf(String account, List<StreamEntry> entries, Map<String, String> offline) {
         List<CompletableFuture<Optional<StreamInfo>>> infos = entries.stream()
                 .map(entry -> infoOf(entry).thenApply(Optional::of).exceptionally(failure -> Optional.empty()))
                 .toList();
@@ -123,7 +124,7 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
                                         .toList(),
                                 offline.keySet(),
                                 offline),
-                        context.writer());
+                        context.writer().of(account));
     }
 
     @Override

@@ -3,24 +3,15 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.subject.Subjects;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Sends snapshots of streams. Called on the control lane. */
 final class SnapshotApi {
     private static final int STREAM = 2;
 
-    /** Each running snapshot buffers some megabytes of the stream, and its receiver a window of them. */
-    private static final int RUNNING_MAX = 8;
-
-    private static final int WAITING_MAX = 32;
-
     private final ApiContext context;
-    private final Queue<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
-    private int running;
+    private final SnapshotTurns turns = new SnapshotTurns();
 
     SnapshotApi(ApiContext context) {
         this.context = context;
@@ -38,17 +29,19 @@ final class SnapshotApi {
             throw JetStreamError.SNAPSHOT_DELIVER_SUBJECT_INVALID.toException();
         }
         new DestinationGuard(request).admitDeliverSubject(wanted.deliverSubject);
-        return turn().thenCompose(
-                        mine -> entry.ask(consumers -> new SnapshotSender.Source(consumers, !wanted.noConsumers)))
+        String account = request.served().name();
+        return turns.await(account)
+                .thenCompose(mine -> entry.ask(consumers -> new SnapshotSender.Source(consumers, !wanted.noConsumers)))
                 .whenCompleteAsync(
                         (source, failure) -> {
                             if (failure != null) {
-                                ended();
+                                turns.ended(account);
                             }
                         },
                         context.lane())
                 .thenApply(source -> {
-                    SnapshotSender sender = new SnapshotSender(context, request, entry, wanted, source, this::ended);
+                    SnapshotSender sender =
+                            new SnapshotSender(context, request, entry, wanted, source, () -> turns.ended(account));
                     // The second hop orders the start after the response.
                     context.lane().execute(() -> context.lane().execute(sender::begin));
                     return ApiResponse.of("stream_snapshot_response")
@@ -56,29 +49,6 @@ final class SnapshotApi {
                             .member("state", source.state)
                             .build();
                 });
-    }
-
-    /** Completes when another snapshot may start. */
-    private CompletableFuture<Boolean> turn() {
-        if (waiting.size() == WAITING_MAX) {
-            throw JetStreamError.INSUFFICIENT_RESOURCES.toException();
-        }
-        CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        waiting.add(turn);
-        beginNext();
-        return turn;
-    }
-
-    private void ended() {
-        running--;
-        beginNext();
-    }
-
-    private void beginNext() {
-        while (running < RUNNING_MAX && !waiting.isEmpty()) {
-            running++;
-            waiting.remove().complete(true);
-        }
     }
 
     /**

@@ -117,7 +117,7 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
                                                 ? null
                                                 : Revision.of(info.config()).digest())
                                 .build(),
-                        request.body().length > 0 ? context.writer() : context.lane());
+                        request.body().length > 0 ? context.writerFor(request) : context.lane());
     }
 
     private static CompletableFuture<Void> show(
@@ -177,7 +177,9 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         return matching(request.account(), wanted.subject()).thenCompose(listing -> {
             ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.INFOS)
                     .upTo(LISTED_SUBJECTS_MAX, stream -> stream.subjects().size());
-            return listing.infos().apply(page).thenApplyAsync(infos -> listResponse(page, infos), context.writer());
+            return listing.infos()
+                    .apply(page)
+                    .thenApplyAsync(infos -> listResponse(page, infos), context.writerFor(request));
         });
     }
 

@@ -30,7 +30,7 @@ public record MetaContext(
         int lanes) {
     /** Decides a change of one stream, which has to exist; see {@link MetaGroup#decide}. */
     CompletableFuture<Long> change(StreamKey key, BiFunction<StreamRecord, CatalogChange, StreamRecord> changed) {
-        return group.decide(change -> change.streams().add(changed.apply(catalog.require(key), change)));
+        return group.decide(key.account(), change -> change.streams().add(changed.apply(catalog.require(key), change)));
     }
 
     /** A placer for a new stream, in {@code cluster} if it fits there. */

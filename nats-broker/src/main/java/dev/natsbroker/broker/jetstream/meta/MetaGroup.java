@@ -35,16 +35,15 @@ public final class MetaGroup implements ReplicaState {
     }
 
     private final Catalog catalog;
-    private final Executor control;
+    private final DecisionQueue decisions;
     private final Listener listener;
     private volatile @Nullable LeaderTerm term;
     private long lossyEpoch;
-    private CompletableFuture<?> lastDecision = CompletableFuture.completedFuture(null);
 
     /** The group that keeps {@code catalog}. */
     public MetaGroup(Catalog catalog, Executor control, Listener listener) {
         this.catalog = catalog;
-        this.control = control;
+        this.decisions = new DecisionQueue(control);
         this.listener = listener;
     }
 
@@ -69,15 +68,17 @@ public final class MetaGroup implements ReplicaState {
      * @return the revision, when it is committed and applied here; fails with what the decision throws, or with 10008
      */
     public CompletableFuture<Long> decide(Consumer<CatalogChange> decision) {
-        CompletableFuture<Long> decided =
-                lastDecision.handle((result, failure) -> decision).thenComposeAsync(this::commit, control);
-        lastDecision = decided;
-        return decided;
+        return decisions.add(() -> commit(decision));
+    }
+
+    /** The same for a decision about one account's streams, which may pass the earlier ones of other accounts. */
+    CompletableFuture<Long> decide(String account, Consumer<CatalogChange> decision) {
+        return decisions.add(account, () -> commit(decision));
     }
 
     /** Ends when all decisions that were requested so far have. */
     public CompletableFuture<?> lastDecision() {
-        return lastDecision;
+        return decisions.last();
     }
 
     private CompletableFuture<Long> commit(Consumer<CatalogChange> decision) {

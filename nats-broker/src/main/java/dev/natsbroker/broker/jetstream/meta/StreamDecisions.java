@@ -26,7 +26,7 @@ public record StreamDecisions(MetaContext meta) {
 
     /** Creates a stream, in {@code cluster} if it can be placed there, or finds an existing one with the same configuration. */
     public CompletableFuture<Long> create(JetStreamAccount account, StreamConfigRequest request, String cluster) {
-        return meta.group().decide(change -> {
+        return meta.group().decide(account.name(), change -> {
             StreamConfig config = admission(account).forCreate(request.config(), request.pedantic());
             if (meta.catalog().find(new StreamKey(account.name(), config.name())) == null) {
                 Assignment assignment =
@@ -51,7 +51,7 @@ public record StreamDecisions(MetaContext meta) {
     /** Changes a stream; it moves if its servers do not fit any more. */
     public CompletableFuture<Long> update(
             JetStreamAccount account, StreamConfigRequest request, String name, @Nullable String expectedRevision) {
-        return meta.group().decide(change -> {
+        return meta.group().decide(account.name(), change -> {
             StreamConfig config = admission(account).forUpdate(request, name, expectedRevision);
             change.streams()
                     .add(placedFor(meta.catalog().require(new StreamKey(account.name(), name)), config, change)
@@ -84,7 +84,7 @@ public record StreamDecisions(MetaContext meta) {
 
     /** Applies a silence to the current configuration of a stream. */
     public CompletableFuture<Long> silence(StreamKey key, SilenceRequest silence) {
-        return meta.group().decide(change -> {
+        return meta.group().decide(key.account(), change -> {
             StreamRecord stream = meta.catalog().require(key);
             change.streams().add(stream.with(silence.applyTo(stream.config())));
         });
@@ -93,8 +93,10 @@ public record StreamDecisions(MetaContext meta) {
     /** Deletes a stream. */
     public CompletableFuture<Long> delete(StreamKey key) {
         return meta.group()
-                .decide(change ->
-                        change.removedStreams().add(meta.catalog().require(key).key()));
+                .decide(
+                        key.account(),
+                        change -> change.removedStreams()
+                                .add(meta.catalog().require(key).key()));
     }
 
     /** Deletes all streams of an account. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server.admin;
 
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.monitoring.SharedPages;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -13,9 +14,10 @@ import dev.natsbroker.broker.system.SystemServices;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The services and events of the system account, with the thread that builds their large responses. */
+/** The services and events of the system account, with the threads that execute their requests. */
 public final class SystemService implements Service {
     private final ExecutorService worker;
+    private final ExecutorService commands;
     private final SystemServices services;
 
     /** @param administration what requests can change */
@@ -23,14 +25,17 @@ public final class SystemService implements Service {
         Environment environment = server.environment();
         ControlLane control = server.control();
         this.worker = environment.machine().occasionalThread("nats-system");
+        this.commands = environment.machine().occasionalThread("nats-commands");
         SystemContext context = new SystemContext(
                 server.view(),
                 server.log(),
                 environment.machine().process(),
                 control.lane(),
                 control.intake("A request to the server"),
+                control.intake("A request of an account to the server"),
                 control.publishers()::of,
-                worker);
+                new FairExecutor(worker),
+                commands);
         this.services = new SystemServices(
                 context,
                 () -> pages.pagesOf(server.view(), server.log()),
@@ -61,8 +66,10 @@ public final class SystemService implements Service {
     /** Runs before the control lane stops, because the worker may be waiting for that lane. */
     @Override
     public void close() {
+        commands.shutdownNow();
         worker.shutdownNow();
         try {
+            commands.awaitTermination(1, TimeUnit.SECONDS);
             worker.awaitTermination(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

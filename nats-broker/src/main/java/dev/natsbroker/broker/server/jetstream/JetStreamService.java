@@ -31,6 +31,7 @@ import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.Durations;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -213,7 +214,7 @@ public final class JetStreamService implements JetStreamView, Service {
         ApiContext context = new ApiContext(
                 control,
                 setup.controlIntake(),
-                writer,
+                new FairExecutor(writer),
                 setup.clock(),
                 new Nuid(setup.random())::next,
                 setup.log(),

@@ -23,6 +23,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.operation.OperationStatus;
 import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
@@ -78,7 +79,7 @@ final class ApiFixture implements AutoCloseable {
         ApiContext context = new ApiContext(
                 control.lane,
                 control.intake,
-                control.lane,
+                new FairExecutor(control.lane),
                 clock,
                 new Nuid(new Random(7))::next,
                 new CollectingLog(),

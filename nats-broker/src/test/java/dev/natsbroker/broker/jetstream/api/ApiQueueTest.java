@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +45,7 @@ class ApiQueueTest {
     private final JetStreamOptions options =
             JetStreamOptions.builder().enabled(true).infoQueueLimit(200).build();
     private final List<ApiQueue.Entry> begun = new ArrayList<>();
-    private final ApiAccount account = account();
+    private final ApiAccount account = account("A");
     private final ApiQueue queue = new ApiQueue(lane, options, begun::add);
 
     private static final class Client implements MessageSender {
@@ -52,13 +55,13 @@ class ApiQueueTest {
         }
     }
 
-    private ApiAccount account() {
-        Account core = new Account("A", false);
+    private ApiAccount account(String name) {
+        Account core = new Account(name, false);
         Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(1));
         ApiContext context = new ApiContext(
                 lane,
                 new LaneIntake(lane, new Slf4jLog(), 1, 1, (receiver, failure) -> {}),
-                lane,
+                new FairExecutor(lane),
                 clock,
                 () -> "id",
                 new Slf4jLog(),
@@ -70,6 +73,10 @@ class ApiQueueTest {
     }
 
     private boolean offer(ApiEndpoint endpoint, MessageSender origin, String subject) {
+        return offer(account, endpoint, origin, subject);
+    }
+
+    private boolean offer(ApiAccount account, ApiEndpoint endpoint, @Nullable MessageSender origin, String subject) {
         byte[] bytes = ("$JS.API." + subject).getBytes(StandardCharsets.UTF_8);
         Message message = new Message();
         message.point(bytes, 0, bytes.length, 0, 0);
@@ -108,6 +115,43 @@ class ApiQueueTest {
         assertThat(begun()).containsExactly("STREAM.LIST", "STREAM.LIST", "STREAM.INFO.S");
         finish(0);
         assertThat(begun()).hasSize(4);
+    }
+
+    @Test
+    void shouldServeAnotherAccountWhileTheClientsOfOneAskForALot() {
+        for (int i = 0; i < 50; i++) {
+            offer(LIST, new Client(), "STREAM.LIST");
+        }
+        assertThat(begun()).hasSize(8);
+        ApiAccount other = account("B");
+
+        offer(other, INFO, modest, "STREAM.INFO.S");
+        offer(other, LIST, modest, "FIRST");
+        offer(other, LIST, modest, "SECOND");
+
+        assertThat(begun()).endsWith("STREAM.INFO.S", "FIRST");
+        List.of(8, 0, 1, 2).forEach(this::finish);
+        assertThat(begun()).endsWith("FIRST", "STREAM.LIST", "SECOND");
+    }
+
+    @Test
+    void shouldTellTheAccountsOfOtherServersApart() {
+        for (int i = 0; i < 5; i++) {
+            offer(account, LIST, null, "STREAM.LIST");
+        }
+
+        offer(account("B"), INFO, null, "STREAM.INFO.S");
+
+        assertThat(begun()).endsWith("STREAM.INFO.S");
+    }
+
+    @Test
+    void shouldKeepABoundedReserveWhenOneAccountHasFilledTheQueue() {
+        assertThat(IntStream.range(0, 300).filter(i -> offer(INFO, new Client(), "STREAM.INFO.S")))
+                .hasSize(200);
+
+        assertThat(IntStream.range(0, 100).filter(i -> offer(account("B" + i), INFO, null, "STREAM.INFO.S")))
+                .hasSize(50);
     }
 
     @Test

@@ -34,6 +34,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -240,7 +241,7 @@ final class EngineLife implements AutoCloseable {
                     new ApiContext(
                             control,
                             intake,
-                            control,
+                            new FairExecutor(control),
                             clock,
                             new Nuid(new Random(7))::next,
                             new CollectingLog(),

@@ -51,6 +51,7 @@ import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Matches;
@@ -207,7 +208,15 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
             ApiContext context = new ApiContext(
-                    control, intake, control, clock, new Nuid(world.random)::next, this, options, name, "2.15.1");
+                    control,
+                    intake,
+                    new FairExecutor(control),
+                    clock,
+                    new Nuid(world.random)::next,
+                    this,
+                    options,
+                    name,
+                    "2.15.1");
             new JetStreamApi(context, publishers::of, node, sender -> PublishRights.ALL)
                     .serve(account, engine.enable(account, world.accountLimits).join());
             control.atBatchEnd(publishers::flush);
