@@ -178,12 +178,14 @@ public final class PeerTarget implements FuzzTarget {
             calls.add(Arrays.deepToString(call));
         }
 
+        /** A size is passed on as it was written, or written anew, so its leading zeros do not count. */
         private static String describe(Message message) {
             return message.subjectText()
                     + ' '
                     + FuzzTarget.text(message.shownBuffer(), message.shownOffset(), message.shownLength())
                     + ' '
-                    + FuzzTarget.text(message.tailBuffer(), message.tailOffset(), message.tailLength());
+                    + FuzzTarget.text(message.tailBuffer(), message.tailOffset(), message.tailLength())
+                            .replaceAll("(?<![^ ])0+(?=\\d)", "");
         }
     }
 }
