@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * The response to a {@code multi_last} request: the last messages of many subjects, optionally as of an earlier time. They are first found,
@@ -29,7 +30,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private final BatchStep batch;
     private final SubjectFilter filter;
     private final StoredMessage stored = new StoredMessage();
-    /** The highest sequence considered; 0 if the request's time is before all messages. */
+    /** The highest sequence considered; 0 if the request names no subject, or its time is before all messages. */
     private final long upTo;
 
     private final long[] sequences = new long[RESULTS_MAX];
@@ -62,9 +63,13 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
         this.request = request;
         this.reply = reply;
         this.batch = new BatchStep(context, request, request.batch() > 0 ? request.batch() : Long.MAX_VALUE, reply);
-        this.upTo = upTo(end);
+        // As a filter, an empty subject would match all.
+        List<String> wanted = request.multiLast().stream()
+                .filter(subject -> !subject.isEmpty())
+                .toList();
+        this.upTo = wanted.isEmpty() ? 0 : upTo(end);
         this.bound = Math.min(upTo, end);
-        this.filter = SubjectFilter.of(request.multiLast());
+        this.filter = SubjectFilter.of(wanted);
         this.subjects = store.listSubjects(filter);
         this.isFound = upTo == 0;
     }

@@ -95,6 +95,11 @@ class DirectGetTest {
                 "{\"next_by_subj\":\"s.9\"}                   | 404 Message Not Found",
                 "{\"seq\":9,\"batch\":3}                      | 404 Message Not Found",
                 "{\"multi_last\":[\"s.9\"]}                   | 404 No Results",
+                "{\"multi_last\":[\">.9\"]}                   | 404 No Results",
+                "{\"last_by_subj\":\"s.>.9\"}                 | 404 Message Not Found",
+                "{\"next_by_subj\":\"s.>.9\"}                 | 404 Message Not Found",
+                "{\"multi_last\":[\"\"]}                      | 404 No Results",
+                "{\"multi_last\":[\"\",\"s.9\"]}              | 404 No Results",
                 "{\"multi_last\":[\"s.1\"],\"up_to_time\":\"2020-11-25T12:00:00Z\"} | 404 No Results",
             })
     void shouldReject(String body, String status) {
