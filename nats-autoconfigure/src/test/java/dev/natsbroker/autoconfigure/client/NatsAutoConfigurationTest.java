@@ -48,7 +48,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -86,6 +89,39 @@ class NatsAutoConfigurationTest {
 
     @Nested
     class TheConnection {
+        @ImportAutoConfiguration({
+            NatsAutoConfiguration.class,
+            io.nats.spring.boot.autoconfigure.NatsAutoConfiguration.class
+        })
+        static class BothStarters {}
+
+        @ParameterizedTest
+        @CsvSource({"true, true, other", "true, false, ours", "false, true, ours"})
+        void shouldLeaveTheConnectionToAnotherStarterThatHasAServer(boolean isActive, boolean hasServer, String name) {
+            new ApplicationContextRunner()
+                    .withUserConfiguration(BothStarters.class)
+                    .withPropertyValues(ClientFixture.properties(broker))
+                    .withPropertyValues(
+                            "spring.autoconfigure.exclude="
+                                    + (isActive ? "" : "io.nats.spring.boot.autoconfigure.NatsAutoConfiguration"),
+                            "nats.connections.named.servers=" + broker.clientUri(),
+                            "nats.connections.named.startup=on-demand")
+                    .withPropertyValues(
+                            "spring.application.name=ours",
+                            "nats.spring.server=" + (hasServer ? broker.clientUri() : ""))
+                    .run(context -> {
+                        assertThat(context.getBean(Connection.class)
+                                        .getOptions()
+                                        .getConnectionName())
+                                .isEqualTo(name);
+                        assertThat(context.getBean(NatsConnectionFactory.class)
+                                        .getConnection()
+                                        .getOptions()
+                                        .getConnectionName())
+                                .isEqualTo("ours");
+                    });
+        }
+
         @Test
         void shouldConnectAndClose() {
             Connection[] connection = new Connection[1];

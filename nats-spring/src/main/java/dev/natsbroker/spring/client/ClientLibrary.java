@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import io.nats.client.Nats;
+import io.nats.client.api.StreamConfiguration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,23 @@ public final class ClientLibrary {
 
     private ClientLibrary(Set<Feature> assumedBroken) {
         this.assumedBroken = assumedBroken;
+    }
+
+    /** Fails if jnats is too old. It tries the newest method that the starter needs, because the jars of jnats do not all tell their version. */
+    public static void requireSupported() {
+        requireSupported(() -> StreamConfiguration.builder().allowBatched(false));
+    }
+
+    static void requireSupported(Runnable newestCall) {
+        try {
+            newestCall.run();
+        } catch (NoSuchMethodError e) {
+            // Without the cause, for which Spring Boot would print its own analysis instead.
+            throw new IllegalStateException(
+                    "The NATS starter needs io.nats:jnats 2.25.3 or later, but this application has an older one, in "
+                            + Nats.class.getResource("Nats.class")
+                            + ". Another dependency may have brought it; set the version of jnats in your build");
+        }
     }
 
     /** Whether the feature may be used. Runs its check the first time, and warns if that fails in any way. */

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
@@ -86,6 +87,7 @@ public final class DefaultNatsConnectionFactory
      */
     public DefaultNatsConnectionFactory(
             String name, Supplier<Options> options, ConnectionSettings settings, JetStreamOptions jetStreamOptions) {
+        ClientLibrary.requireSupported();
         this.name = name;
         this.jetStreamOptions = jetStreamOptions;
         this.settings = settings;
