@@ -48,7 +48,7 @@ final class AwaitedStreams {
         cluster.catalog().streams().forEach(stream -> update(stream.key()));
     }
 
-    /** Lets no more direct gets wait: the lanes that hold them are about to end. */
+    /** Lets no more direct gets or pulls wait: the lanes that hold them are about to end. */
     void stopGets() {
         isStopping = true;
         review();
@@ -61,10 +61,13 @@ final class AwaitedStreams {
                 new Key(key, false),
                 stream,
                 stream == null ? List.of() : stream.config().subjects());
+        // For the pulls that a leader hands over. It lacks a consumer,
+        // so a client's pull for a missing one does not wait.
+        String pulls = "$JS.API.CONSUMER.MSG.NEXT." + key.name();
         update(
                 new Key(key, true),
-                stream != null && stream.config().allowDirect() && !isStopping ? stream : null,
-                List.of(get, get + ".>"));
+                isStopping ? null : stream,
+                stream != null && stream.config().allowDirect() ? List.of(pulls, get, get + ".>") : List.of(pulls));
     }
 
     private void update(Key key, @Nullable StreamRecord stream, List<String> subjects) {

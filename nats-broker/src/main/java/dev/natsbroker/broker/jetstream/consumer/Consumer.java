@@ -430,7 +430,10 @@ public final class Consumer implements StreamListener {
 
     /** Stops the consumer on this server because another server takes it over, and notifies waiting clients. */
     public void resign() {
-        close("409 Leadership Change", true);
+        if (PullHandover.appliesTo(context)) {
+            requests.handOver();
+        }
+        close(PullHandover.LEADERSHIP_CHANGE, true);
     }
 
     /** Applies a new configuration; the caller has validated and stored it. The pause is not affected: see {@link #pause}. */

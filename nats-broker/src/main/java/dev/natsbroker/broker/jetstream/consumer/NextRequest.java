@@ -69,6 +69,20 @@ final class NextRequest {
         return request;
     }
 
+    /** The payload that asks for what is left of this request; {@code nanos} is 0 if it does not expire. */
+    byte[] rest(long messages, long bytes, long nanos) {
+        if (!hasGroup) {
+            return AsciiBuffer.of(Long.toString(messages));
+        }
+        byte[] json = GoJson.compact(this);
+        NextRequest rest = read(json, 0, json.length);
+        rest.batch = messages;
+        rest.maxBytes = bytes;
+        rest.expiresNanos = nanos;
+        rest.heartbeatNanos = Math.min(heartbeatNanos, nanos / 2);
+        return GoJson.compact(rest);
+    }
+
     private static long number(byte[] bytes, int start, int end) {
         try {
             return Long.parseLong(new String(bytes, start, end - start, StandardCharsets.ISO_8859_1));

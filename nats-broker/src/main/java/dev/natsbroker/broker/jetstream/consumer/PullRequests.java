@@ -420,6 +420,19 @@ final class PullRequests {
         statuses.sendWithRest(request.reply, line, request.messagesLeft, request.bytesLeft);
     }
 
+    /** Leaves the requests to the stream's next leader, except the no-wait ones that have their messages. */
+    void handOver() {
+        PullHandover handover = new PullHandover(context, statuses);
+        for (PullRequest request : waiting()) {
+            if (request.asked.noWait && request.delivered > 0) {
+                end(request, "408 Request Timeout");
+            } else {
+                ring.remove(request);
+                handover.passOn(request);
+            }
+        }
+    }
+
     /** Terminates all requests because the consumer is gone. */
     void endAll(String line) {
         alarm.cancel();

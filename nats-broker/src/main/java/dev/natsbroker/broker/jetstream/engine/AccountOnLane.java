@@ -20,13 +20,16 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.routing.ApiGuard;
 import dev.natsbroker.broker.routing.GuardedPublisher;
 import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One account as the streams of one lane see it. Owned by the lane. */
@@ -186,6 +189,18 @@ final class AccountOnLane implements StreamHost {
     public void withdraw() {
         isWithdrawn = true;
         served.withdraw();
+    }
+
+    @Override
+    public boolean isWithdrawn() {
+        return isWithdrawn;
+    }
+
+    @Override
+    public boolean isServed(byte[] subject) {
+        Matches<Subscription> matches = account.interest().match(subject, 0, subject.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), subject));
     }
 
     @Override

@@ -221,6 +221,32 @@ class ReplicatedStreamsTest {
     }
 
     @Test
+    void shouldKeepThePullsOfAConsumerWithOneReplicaThroughStepDowns() throws Exception {
+        app.create("watched", 3, "");
+        app.ok(
+                "CONSUMER.CREATE.watched.c",
+                "{'stream_name':'watched','config':{'durable_name':'c','ack_policy':'none','num_replicas':1,'mem_storage':true}}");
+        app.publish("watched", 1, 1);
+        Subscription waiting = cluster.retry(() -> {
+            Subscription inbox = app.pull("watched", "c", "{\"batch\":3,\"max_bytes\":9999,\"expires\":600000000000}");
+            return Optional.of(inbox.nextMessage(Await.LIMIT))
+                    .filter(first -> !first.isStatusMessage())
+                    .map(first -> inbox)
+                    .orElseThrow();
+        });
+
+        app.connection().subscribe("$JS.API.CONSUMER.MSG.NEXT.watched.*"); // is no successor
+
+        for (int i = 2; i <= 3; i++) {
+            app.makeLeader("watched", cluster.otherThan(app.leaderOf("watched")));
+            app.publish("watched", i, i);
+
+            assertThat(waiting.nextMessage(Await.LIMIT).getData()).asString().isEqualTo("message-" + i);
+        }
+        assertThat(waiting.nextMessage(Await.LIMIT).getStatus().getMessage()).isEqualTo("Batch Completed");
+    }
+
+    @Test
     void shouldMirrorAStreamOfOtherServers() {
         app.create("origin", 1, "");
         app.ok("STREAM.CREATE.copy", "{'name':'copy','num_replicas':3,'mirror':{'name':'origin'}}");

@@ -73,6 +73,16 @@ public interface StreamHost {
     /** Announces that the stream is about to stop: it still receives in-flight requests, but no longer has a {@linkplain #claimLease lease}. */
     default void withdraw() {}
 
+    /** Whether it has {@linkplain #withdraw announced} that. */
+    default boolean isWithdrawn() {
+        return false;
+    }
+
+    /** Whether a subscription to exactly this subject is known, as {@link #serve} makes it here or on another server. */
+    default boolean isServed(byte[] subject) {
+        return false;
+    }
+
     /** Unsubscribes; an in-flight message may still arrive. */
     void unsubscribe(Subscription subscription);
 
