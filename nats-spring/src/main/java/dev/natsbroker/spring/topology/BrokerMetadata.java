@@ -43,7 +43,10 @@ public enum BrokerMetadata {
         return metadata == null ? null : metadata.get(key());
     }
 
-    /** The value that the server applies, according to the metadata of its response; null if it applies none. */
+    /**
+     * The value that the server applies, according to the metadata of its response; null if it applies none. The dead letters that the consumer of
+     * another client has from its stream may show only in {@code in_force} of its info.
+     */
     public @Nullable String inForce(@Nullable Map<String, String> metadata) {
         return metadata == null ? null : metadata.get(IN_FORCE + name().toLowerCase(Locale.ROOT));
     }

@@ -121,8 +121,8 @@ record ConsumerApi(ApiContext context) {
     }
 
     /** The consumer info as returned for a single consumer. Called on the stream's lane. */
-    static ConsumerInfo shown(ConsumerEntry consumer, ApiContext context) {
-        return consumer.info(ApiLevel.shown(consumer.configInForce(), context.serverVersion()));
+    private static ConsumerInfo shown(ConsumerEntry consumer, ApiContext context) {
+        return consumer.info(ApiLevel.shown(consumer.configInForce(false), context.serverVersion()));
     }
 
     private CompletionStage<ApiResponse> delete(ApiRequest request) {

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.CreateConsumerRequest;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Revision;
+import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ExtensionUpdates;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -150,7 +151,8 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
 
     private Made made(StreamConsumers consumers, ConsumerEntry consumer, boolean isRewound) {
         StreamIdentity identity = consumer.config().sourcing() ? StreamIdentity.of(consumers.stream()) : null;
-        return new Made(ConsumerApi.shown(consumer, context), identity, isRewound);
+        ConsumerConfig shown = ApiLevel.shown(consumer.configInForce(true), context.serverVersion());
+        return new Made(consumer.info(shown), identity, isRewound);
     }
 
     private static ApiResponse response(Made made) {

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.replication.GroupStatus;
@@ -201,7 +202,16 @@ public final class ClusterInfos {
 
     private StreamInfo infoOf(StreamRecord stream, StreamState state, String domain, ClusterInfo servers) {
         return new StreamInfo(
-                stream.config(), stream.created(), state, domain, servers, null, List.of(), List.of(), cluster.now());
+                stream.config(),
+                stream.created(),
+                state,
+                domain,
+                servers,
+                null,
+                List.of(),
+                List.of(),
+                cluster.now(),
+                Extensions.inForce(stream.config()));
     }
 
     private String domain() {

@@ -247,9 +247,9 @@ public final class Consumer implements StreamListener {
         return extensions.deleteCopy(sequence);
     }
 
-    /** Its configuration, with the extensions that are in force. */
-    public ConsumerConfig configInForce() {
-        return Extensions.shown(context.stream.config(), config(), name());
+    /** Its configuration, with the marks of the extensions that are in force. A starter that reads it, and so asks for packs, needs them all. */
+    public ConsumerConfig configInForce(boolean hasAllMarks) {
+        return Extensions.shown(context.stream.config(), config(), name(), hasAllMarks || requests.haveAskedForPacks());
     }
 
     private void schedule() {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.info.MissedMessages;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import java.time.Instant;
@@ -89,7 +90,8 @@ record ProgressReader(
                 extensions.deadLetterError(),
                 drops == null ? 0 : drops.count(),
                 MissedMessages.totalOf(missed),
-                missed);
+                missed,
+                Extensions.inForce(context.stream.config(), context.config(), context.name));
     }
 
     private long backlog() {

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.StreamSummary;
@@ -32,7 +33,8 @@ public final class StreamInfos {
                 stream.mirrorInfo(),
                 stream.sourceInfos(),
                 List.of(),
-                stream.services().clock().now());
+                stream.services().clock().now(),
+                Extensions.inForce(stream.config()));
     }
 
     /** The current state of a stream. Called on its lane. */
@@ -102,6 +104,15 @@ public final class StreamInfos {
             @Nullable ClusterInfo cluster,
             List<StreamAlternate> alternates) {
         return new StreamInfo(
-                config, info.created(), state, domain, cluster, info.mirror(), info.sources(), alternates, info.time());
+                config,
+                info.created(),
+                state,
+                domain,
+                cluster,
+                info.mirror(),
+                info.sources(),
+                alternates,
+                info.time(),
+                info.inForce());
     }
 }

@@ -5,7 +5,10 @@ import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param numDropped how many messages the limits of an MQTT session have dropped since the consumer started on its present leader
  * @param numMissed how many messages it was due since its creation, and will never acknowledge
  * @param missed the same by cause
+ * @param inForce the extensions that have an effect
  */
 public record ConsumerInfo(
         @JsonName("stream_name") String stream,
@@ -58,11 +62,13 @@ public record ConsumerInfo(
         @OmitEmpty String deadLetterError,
         @OmitEmpty long numDropped,
         @OmitEmpty long numMissed,
-        @OmitEmpty List<MissedMessages> missed) {
+        @OmitEmpty List<MissedMessages> missed,
+        @OmitEmpty Map<String, String> inForce) {
 
     public ConsumerInfo {
         priorityGroups = List.copyOf(priorityGroups);
         missed = List.copyOf(missed);
+        inForce = Collections.unmodifiableMap(new TreeMap<>(inForce));
     }
 
     /** Returns a copy without the configuration. */
@@ -90,6 +96,7 @@ public record ConsumerInfo(
                 deadLetterError,
                 numDropped,
                 numMissed,
-                missed);
+                missed,
+                Map.of());
     }
 }

@@ -4,7 +4,10 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sources the progress of the sources
  * @param alternates mirrors that may be closer to the client
  * @param time when this info was collected
+ * @param inForce the extensions that have an effect
  */
 public record StreamInfo(
         StreamConfig config,
@@ -29,10 +33,12 @@ public record StreamInfo(
         @OmitEmpty @Nullable StreamSourceInfo mirror,
         @OmitEmpty List<StreamSourceInfo> sources,
         @OmitEmpty List<StreamAlternate> alternates,
-        @JsonName("ts") Instant time) {
+        @JsonName("ts") Instant time,
+        @OmitEmpty Map<String, String> inForce) {
 
     public StreamInfo {
         sources = List.copyOf(sources);
         alternates = List.copyOf(alternates);
+        inForce = Collections.unmodifiableMap(new TreeMap<>(inForce));
     }
 }

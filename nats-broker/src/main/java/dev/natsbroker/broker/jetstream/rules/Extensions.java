@@ -11,12 +11,13 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata keys that configure what nats-server does not have. It accepts such keys and does nothing, so responses show each one that has an
- * effect a second time, below {@value #IN_FORCE}.
+ * The metadata keys that configure what nats-server does not have. It accepts such keys and does nothing, so infos list those that have an
+ * effect beside the configuration. The metadata of a response repeats them as marks, below {@value #IN_FORCE}, for the clients that look there.
  */
 public final class Extensions {
     public static final String DEAD_LETTER = "broker.dead_letter";
@@ -31,6 +32,7 @@ public final class Extensions {
     static final String IN_FORCE = "broker.in_force.";
 
     private static final String PREFIX = "broker.";
+    private static final String OF_STARTER = "spring.";
     private static final List<String> RATES = List.of(MAX_MSGS_PER_SECOND, MAX_BYTES_PER_SECOND);
     private static final List<String> OF_STREAMS =
             List.of(DEAD_LETTER, MAX_MSGS_PER_SECOND, MAX_BYTES_PER_SECOND, MigrationMark.KEY);
@@ -97,41 +99,80 @@ public final class Extensions {
         return new ApiError(400, JetStreamError.BAD_REQUEST.errCode(), "metadata " + key + ": " + reason).toException();
     }
 
-    /** The metadata of a stream, with what is in force. */
-    static Map<String, String> shown(StreamConfig config) {
-        Map<String, String> shown = withoutInForce(config.metadata());
-        show(
-                shown,
-                DEAD_LETTER,
-                DeadLetterRules.isSuspended(config.metadata())
-                        ? null
-                        : DeadLetterRules.templateOf(shown, config.name()));
+    /** What is in force on a stream, by the keys without their prefix. */
+    public static Map<String, String> inForce(StreamConfig config) {
+        Map<String, String> inForce = new TreeMap<>();
+        if (!DeadLetterRules.isSuspended(config.metadata())) {
+            put(inForce, DEAD_LETTER, DeadLetterRules.templateOf(config.metadata(), config.name()));
+        }
         for (String key : RATES) {
-            String rate = shown.get(key);
-            show(shown, key, rate != null && isPositive(rate) ? rate : null);
+            String rate = config.metadata().get(key);
+            put(inForce, key, rate != null && isPositive(rate) ? rate : null);
         }
-        return shown;
+        return inForce;
     }
 
-    /** The configuration of a consumer, with what is in force. */
-    public static ConsumerConfig shown(StreamConfig stream, ConsumerConfig config, String name) {
-        Map<String, String> shown = withoutInForce(config.metadata());
+    /** The same for a consumer. */
+    public static Map<String, String> inForce(StreamConfig stream, ConsumerConfig config, String name) {
+        Map<String, String> inForce = new TreeMap<>();
         List<SubjectLimit> limits = SubjectLimitRules.inForce(config);
-        show(shown, DEAD_LETTER, DeadLetterRules.subjectOf(stream, config, name));
-        show(shown, PARALLEL_KEYS, ParallelKeys.inForce(config) > 0 ? shown.get(PARALLEL_KEYS) : null);
+        put(inForce, DEAD_LETTER, DeadLetterRules.subjectOf(stream, config, name));
+        put(
+                inForce,
+                PARALLEL_KEYS,
+                ParallelKeys.inForce(config) > 0 ? config.metadata().get(PARALLEL_KEYS) : null);
         if (!limits.isEmpty()) {
-            show(
-                    shown,
+            put(
+                    inForce,
                     MAX_ACK_PENDING_PER_SUBJECT,
-                    shown.getOrDefault(MAX_ACK_PENDING_PER_SUBJECT, GoJson.compactText(limits)));
+                    config.metadata().getOrDefault(MAX_ACK_PENDING_PER_SUBJECT, GoJson.compactText(limits)));
         }
-        return config.toBuilder().metadata(shown).build();
+        return inForce;
     }
 
-    private static void show(Map<String, String> shown, String key, @Nullable String value) {
+    private static void put(Map<String, String> inForce, String key, @Nullable String value) {
         if (value != null) {
-            shown.put(IN_FORCE + key.substring(PREFIX.length()), value);
+            inForce.put(nameOf(key), value);
         }
+    }
+
+    private static String nameOf(String key) {
+        return key.substring(PREFIX.length());
+    }
+
+    /** The metadata of a stream, with its marks. */
+    static Map<String, String> shown(StreamConfig config) {
+        return marked(config.metadata(), inForce(config));
+    }
+
+    /**
+     * The configuration of a consumer, with its marks.
+     *
+     * @param marksInherited whether the dead letters that it has from its stream get one in any case
+     */
+    public static ConsumerConfig shown(
+            StreamConfig stream, ConsumerConfig config, String name, boolean marksInherited) {
+        Map<String, String> marks = inForce(stream, config, name);
+        if (!marksInherited && DeadLetterRules.takesDefault(config) && isOfOtherClient(config.metadata())) {
+            marks.remove(nameOf(DEAD_LETTER));
+        }
+        return config.toBuilder().metadata(marked(config.metadata(), marks)).build();
+    }
+
+    /**
+     * Such a client compares the metadata with what it has written, and cannot foresee what its stream will get. Any other consumer may be that of
+     * a starter up to 0.6.0, which learns of dead letters only by their mark.
+     */
+    private static boolean isOfOtherClient(Map<String, String> metadata) {
+        Set<String> written = ApiLevel.withoutLevels(metadata).keySet();
+        return written.stream().anyMatch(key -> !key.startsWith(SILENCE))
+                && written.stream().noneMatch(key -> key.startsWith(OF_STARTER));
+    }
+
+    private static Map<String, String> marked(Map<String, String> metadata, Map<String, String> marks) {
+        Map<String, String> marked = withoutInForce(metadata);
+        marks.forEach((name, value) -> marked.put(IN_FORCE + name, value));
+        return marked;
     }
 
     static Map<String, String> withoutInForce(Map<String, String> metadata) {

@@ -65,7 +65,8 @@ class ModelJsonTest {
                 null,
                 List.of(),
                 List.of(),
-                created);
+                created,
+                Map.of());
 
         assertThat(json(info))
                 .isEqualTo(
@@ -105,7 +106,8 @@ class ModelJsonTest {
                 "",
                 0,
                 0,
-                List.of());
+                List.of(),
+                Map.of());
 
         assertThat(json(info))
                 .isEqualTo(

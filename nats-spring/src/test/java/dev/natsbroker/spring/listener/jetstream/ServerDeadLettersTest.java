@@ -9,6 +9,7 @@ import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.Message;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import java.util.List;
@@ -110,6 +111,24 @@ class ServerDeadLettersTest {
 
         startFailing(Provision.CREATE, null);
 
+        assertOneDeadLetter();
+    }
+
+    @Test
+    void shouldKnowTheStreamsDefaultOnAConsumerOfAnotherClient() throws Exception {
+        setStreamDefault("elsewhere");
+        fixture.management()
+                .createConsumer(
+                        fixture.stream(),
+                        ConsumerConfiguration.builder()
+                                .durable(fixture.consumer())
+                                .ackWait(JetStreamFixture.ACK_WAIT)
+                                .metadata(Map.of("owner", "finance"))
+                                .build());
+
+        startFailing(Provision.CREATE, fixture.deadLetters());
+
+        assertThat(inForce()).isEqualTo(fixture.deadLetters());
         assertOneDeadLetter();
     }
 

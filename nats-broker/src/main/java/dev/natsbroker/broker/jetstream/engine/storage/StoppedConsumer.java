@@ -11,6 +11,7 @@ import dev.natsbroker.broker.json.GoTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
                 "",
                 0,
                 MissedMessages.totalOf(missed),
-                missed);
+                missed,
+                Map.of());
     }
 
     private static @Nullable Instant timeOf(long epochNanos) {

@@ -88,7 +88,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         ConsumerInfo found = provision(settings);
         requireFit(found);
         ConsumerInfo info = settings.provision().mayCreate() ? request(jetStream -> complete(found)) : found;
-        warnOfWhatIsLacking(info.getConsumerConfiguration());
+        warnOfWhatIsLacking(info);
         if (!goesOnWithoutSubjects(info)) {
             filters.catchUp(info, skipped -> deliver(skipped, info));
         }
@@ -128,7 +128,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     private ConsumerInfo complete(ConsumerInfo found) throws IOException {
         ConsumerConfiguration present = found.getConsumerConfiguration();
         boolean lacksExtension =
-                wanted.choices(present, present, this::isSuitable).size() > 1;
+                wanted.choices(found, present, this::isSuitable).size() > 1;
         if (!lacksExtension && methods().areIn(present)) {
             return found;
         }
@@ -162,8 +162,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             ConsumerConfiguration needed,
             Step<ConsumerConfiguration, ConsumerInfo> send)
             throws IOException, JetStreamApiException {
-        ConsumerConfiguration present = existing == null ? null : existing.getConsumerConfiguration();
-        var choices = wanted.choices(present, needed, this::isSuitable).iterator();
+        var choices = wanted.choices(existing, needed, this::isSuitable).iterator();
         while (true) {
             try {
                 return send.apply(choices.next());
@@ -204,7 +203,8 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         return configurationOf(settings.stream()).getRetentionPolicy() == RetentionPolicy.WorkQueue;
     }
 
-    private void warnOfWhatIsLacking(ConsumerConfiguration consumer) {
+    private void warnOfWhatIsLacking(ConsumerInfo info) {
+        ConsumerConfiguration consumer = info.getConsumerConfiguration();
         if (settings.orderByKey() && BrokerMetadata.PARALLEL_KEYS.inForce(consumer.getMetadata()) == null) {
             log.warn(
                     "The {} keeps the order of each key by delivering one message at a time. Keys are delivered in parallel only by a"
@@ -212,11 +212,11 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
                     settings.describe(),
                     BrokerMetadata.PARALLEL_KEYS.key());
         }
-        if (wanted.hasOtherDeadLetters(consumer)) {
+        if (wanted.hasOtherDeadLetters(info)) {
             log.warn(
                     "The server stores the dead letters of {} on '{}', not on the listener's '{}'; change {} or the listener",
                     settings.describe(),
-                    BrokerMetadata.DEAD_LETTER.inForce(consumer.getMetadata()),
+                    DeadLetterSubject.of(info),
                     wanted.deadLetters(),
                     BrokerMetadata.DEAD_LETTER.key());
         }

@@ -60,7 +60,7 @@ record WantedConsumer(
      * @return the best first, and {@code needed} last
      */
     List<ConsumerConfiguration> choices(
-            @Nullable ConsumerConfiguration present, ConsumerConfiguration needed, Predicate<String> isSuitable) {
+            @Nullable ConsumerInfo present, ConsumerConfiguration needed, Predicate<String> isSuitable) {
         boolean mayAdd = present == null || listener.provision().mayUpdate();
         boolean goElsewhere = present != null && hasOtherDeadLetters(present);
         List<ConsumerConfiguration> choices = new ArrayList<>();
@@ -83,8 +83,8 @@ record WantedConsumer(
     }
 
     /** Whether the server stores the dead letters elsewhere than the listener wants them. */
-    boolean hasOtherDeadLetters(ConsumerConfiguration present) {
-        String inForce = DEAD_LETTER.inForce(present.getMetadata());
+    boolean hasOtherDeadLetters(ConsumerInfo present) {
+        String inForce = DeadLetterSubject.of(present);
         return deadLetters != null && inForce != null && !inForce.equals(deadLetters);
     }
 

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.deadletter;
 
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
-import dev.natsbroker.spring.topology.BrokerMetadata;
+import dev.natsbroker.spring.listener.jetstream.consumer.DeadLetterSubject;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.support.JsonValueUtils;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +19,7 @@ public final class ServerDeadLetters {
 
     /** Records what the consumer's info says, and returns it. */
     public boolean note(@Nullable ConsumerInfo info) {
-        boolean found = info != null
-                && BrokerMetadata.DEAD_LETTER.inForce(
-                                info.getConsumerConfiguration().getMetadata())
-                        != null;
+        boolean found = info != null && DeadLetterSubject.of(info) != null;
         inForce = found;
         return found;
     }
