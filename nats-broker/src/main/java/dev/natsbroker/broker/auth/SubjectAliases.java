@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.subject.ConcurrentFilters;
+import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   alias                                                             stands for
  *   $MQTT.msgs.a, $MQTT.rmsgs.a, $sparkplug.certificates.a            a
  *   ORDERS.3.a, ORDERS.3of8.a, ORDERS-of8.3.a, ORDERS.retired.a       a, if ORDERS has partitions
+ *   $JS.ROUTED.ORDERS-3.MSG.S.a                                       a
  *   $JS.hub.API.a, $BROKER.hub.API.a, $JS.hub.API.$KV.a               $JS.API.a, $BROKER.API.a, $KV.a, if those lead to the domain hub
  *   $JS.ACK.domain.account.a, $JS.FC.domain.account.a                 $JS.ACK.a, $JS.FC.a
  * </pre>
@@ -32,6 +34,7 @@ public final class SubjectAliases {
     private static final byte[] FLOW_CONTROL = bytes("$JS.FC.");
     private static final byte[] RETIRED = bytes("retired.");
     private static final byte[] OF_COUNT = bytes("-of");
+    private static final int ROUTED_PREFIX_TOKENS = 5;
     private static final int LONG_ACK_TOKENS = 11;
     private static final int LONG_FLOW_CONTROL_TOKENS = 7;
 
@@ -119,6 +122,10 @@ public final class SubjectAliases {
     private int behindPrefix(byte[] b, int start, int end) {
         if (isOfTopic(b, start, end - start) || isOfPartition(b, start, end)) {
             return skip(2, b, start, end);
+        }
+        if (RoutedSubjects.contain(b, start, end - start)) {
+            int published = skip(ROUTED_PREFIX_TOKENS, b, start, end);
+            return published < end ? published : -1;
         }
         int bucket = behindAny(apis, b, start, end);
         return bucket >= 0 && b[bucket] == '$' ? bucket : -1;

@@ -76,16 +76,13 @@ public final class ServerSubjects {
                 && startsWithAny(b, off, off + len, ACKS_AND_SERVICE_REPLIES);
     }
 
-    /** Whether it is the deliver subject of a mirror or source below {@code $JS}, which ends with {@code M} or {@code S} and one more token. */
+    /** Whether it is the deliver subject of a mirror or source, which has any prefix, and ends with {@code M} or {@code S} and one more token. */
     public static boolean isInboxOfStream(byte[] b, int off, int len) {
-        if (!startsWith(b, off, off + len, JETSTREAM)) {
-            return false;
-        }
         int dot = off + len - 1;
-        while (b[dot] != '.') {
+        while (dot > off && b[dot] != '.') {
             dot--;
         }
-        return b[dot - 2] == '.' && (b[dot - 1] == 'M' || b[dot - 1] == 'S');
+        return dot - 2 > off && b[dot - 2] == '.' && (b[dot - 1] == 'M' || b[dot - 1] == 'S');
     }
 
     /** Whether it is below a prefix of the servers' services. */

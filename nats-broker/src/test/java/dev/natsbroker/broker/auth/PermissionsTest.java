@@ -53,6 +53,15 @@ class PermissionsTest {
         assertThat(mayPublish(permissions, subject)).isEqualTo(allowed);
     }
 
+    /** A leaf node that extends JetStream sends these. */
+    @ParameterizedTest
+    @CsvSource({"MSG.S.orders.vip.x, false", "MSG.P.orders.vip.x, false", "MSG.S.orders.new, true", "ID.0, true"})
+    void shouldDenyASubjectOnItsWayToAPartition(String rest, boolean allowed) {
+        Permissions permissions =
+                publish(SubjectRules.deny("orders.vip.>", "*")).in(new SubjectAliases());
+        assertThat(mayPublish(permissions, "$JS.ROUTED.ORDERS-0." + rest)).isEqualTo(allowed);
+    }
+
     // foo.> under foo.* is refused here: nats-server accepts it and then delivers foo.a.b, which nobody allowed
     @ParameterizedTest
     @CsvSource({

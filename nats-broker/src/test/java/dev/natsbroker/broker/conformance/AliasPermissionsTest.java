@@ -276,7 +276,8 @@ class AliasPermissionsTest {
         "LEAF_NODE, sub, in.d, true",
         "LEAF_NODE, nosub, in.e q, false",
         "LEAF_NODE, sub, in.f q, true",
-        "LEAF_NODE, nosub, $JS.M.mirror, true"
+        "LEAF_NODE, nosub, $JS.M.mirror, true",
+        "LEAF_NODE, nosub, deliver.site.S.source, true"
     })
     void shouldWithholdDeniedMessagesOfAConsumer(Door door, String user, String subscription, boolean isDelivered) {
         String name = "S" + NAMES.incrementAndGet();
@@ -332,6 +333,18 @@ class AliasPermissionsTest {
 
             Await.until(
                     "the refusal", () -> String.join(" ", leaf.linesUntilPong()).contains("denies this topic"));
+        }
+    }
+
+    @Test
+    void shouldTakeNoRoutedPublishFromALeafNodeOfAnotherJetStream() {
+        try (JetStreamWire js = new JetStreamWire(server);
+                Door.Visitor leaf = Door.LEAF_NODE.enter(server, "pub")) {
+            js.stream("SALES-0", "'subjects':['SALES.0.>'],'subject_transform':{'src':'*.*.>','dest':'>'}");
+
+            leaf.publish("$JS.ROUTED.SALES-0.MSG.S.sales.x", "routed");
+
+            assertThat(js.ask("SALES.0.sales.x", "first").payload()).contains("\"seq\":1}");
         }
     }
 

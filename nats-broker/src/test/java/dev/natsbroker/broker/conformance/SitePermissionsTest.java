@@ -136,9 +136,13 @@ class SitePermissionsTest {
         assertThat(receiver.receive().text()).isEqualTo("permitted");
     }
 
-    @Test
-    void shouldReachTheDomainOfASiteThatMayNotWatchTheApiOfItsHub() {
-        start("subscribe: {deny: \"$JS.API.>\"}", "", "site");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            subscribe: {deny: "$JS.API.>"} | ''
+            ''                             | deny_imports: "$JS.API.>", deny_exports: "$JS.API.>"
+            """)
+    void shouldReachTheDomainOfASiteThatMayNotWatchTheApiOfItsHub(String permissions, String remote) {
+        start(permissions, remote, "site");
 
         assertThat(closing(new JetStreamWire(hub)).ask("$JS.site.API.INFO", "").payload())
                 .contains("\"site\"");

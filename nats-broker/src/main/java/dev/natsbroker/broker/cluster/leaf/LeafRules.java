@@ -12,6 +12,7 @@ import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
@@ -64,9 +65,13 @@ record LeafRules(
         List<String> aboutShared = told.deny().stream()
                 .filter(entry -> remote.hub() || shared.maySubscribeToPartOf(entry.getBytes(UTF_8), null))
                 .toList();
+        // An entry that only repeats what keeps the two JetStreams apart leaves the way by the domain open, too.
+        List<String> notImported = remote.denyImports().stream()
+                .filter(entry -> remote.hub() || !apart.contains(entry))
+                .toList();
         return new LeafRules(
                 compile(info.rules("export"), remote.denyExports()).in(account.aliases()),
-                compile(new SubjectRules(told.allow(), aboutShared), remote.denyImports())
+                compile(new SubjectRules(told.allow(), aboutShared), notImported)
                         .in(account.aliases()),
                 null,
                 null,
@@ -100,8 +105,8 @@ record LeafRules(
     }
 
     /** A leaf node with an empty default_js_domain sends JetStream API requests to its hub on purpose. */
-    private boolean dropsUnshared() {
-        return isHub || account.isSystem();
+    private boolean isKeptOut(byte[] b, int off, int len) {
+        return (isHub || account.isSystem() || RoutedSubjects.contain(b, off, len)) && !isShared(b, off, len);
     }
 
     // ---- outbound ----
@@ -166,7 +171,7 @@ record LeafRules(
         if (ServerSubjects.isAckOrServiceReply(b, off, len)) {
             return in.mayReceive(b, off, len, null);
         }
-        return (!dropsUnshared() || isShared(b, off, len))
+        return !isKeptOut(b, off, len)
                 && (user == null ? in.mayForward(b, off, len, null) : user.mayPublish(b, off, len));
     }
 
@@ -181,7 +186,7 @@ record LeafRules(
         if (responses != null && responses.use(b, off, len)) {
             return IndirectPublishing.isResponse(account, message) ? Arrival.TAKEN : Arrival.DENIED;
         }
-        if (dropsUnshared() && !isShared(b, off, len)) {
+        if (isKeptOut(b, off, len)) {
             return Arrival.FILTERED;
         }
         if (user == null && passesForAny(in, message, queues)) {
