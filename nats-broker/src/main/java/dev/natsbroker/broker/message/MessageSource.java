@@ -18,6 +18,9 @@ public final class MessageSource {
     /** This server, passing a publish to its partition. */
     public static final MessageSource PARTITIONING = new MessageSource(ConnectionKind.SYSTEM, null);
 
+    /** The same for a request whose reply subject {@linkplain #hidesReply hides} a gateway prefix. */
+    public static final MessageSource PARTITIONING_BEHIND_GATEWAY = hidingReplies();
+
     /** The length of the {@link #hidesReply() hidden} gateway prefix of a reply subject: {@code _GR_.<cluster>.<server>.} */
     public static final int HIDDEN_REPLY_LENGTH = 19;
 
@@ -72,6 +75,12 @@ public final class MessageSource {
      */
     public static MessageSource ofServer(ConnectionKind kind, @Nullable MessageSink link, @Nullable QueueNames queues) {
         return new MessageSource(kind, link, queues, false);
+    }
+
+    private static MessageSource hidingReplies() {
+        MessageSource source = new MessageSource(ConnectionKind.SYSTEM, null);
+        source.hidesReply = true;
+        return source;
     }
 
     /** The hub of this leaf node. */

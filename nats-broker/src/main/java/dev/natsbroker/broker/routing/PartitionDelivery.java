@@ -28,9 +28,6 @@ final class PartitionDelivery {
             @Nullable TracedDelivery tracer) {
         if (imported == null) {
             view(message);
-            if (source.hidesReply()) { // the partition may be on a server that does not know the gateway's prefix
-                published.moveReply(-MessageSource.HIDDEN_REPLY_LENGTH);
-            }
         } else {
             view(imported.admit(message, stream));
             byte[] subject = router.batch().subjectSpace(imported.subjects().spaceFor(message.subjectLength()));
@@ -40,10 +37,11 @@ final class PartitionDelivery {
                     imported.subjects()
                             .map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), subject));
         }
-        return (tracer != null && tracer.trace().isOnly()) || route(stream, tracer != null);
+        boolean hidesReply = source.hidesReply() && imported == null && tracer == null;
+        return (tracer != null && tracer.trace().isOnly()) || route(stream, tracer != null, hidesReply);
     }
 
-    private boolean route(PartitionSink stream, boolean isTraced) {
+    private boolean route(PartitionSink stream, boolean isTraced, boolean hidesReply) {
         MatchCache matchCache = router.cacheOf(stream.account());
         if (stream.refuses(published)) {
             router.answerNoResponders(published, matchCache);
@@ -52,15 +50,18 @@ final class PartitionDelivery {
         if (!stream.address(published, routed)) {
             return false;
         }
-        routed.reply(published.buffer(), published.replyOffset(), published.replyLength())
+        // A partition on another server needs the gateway's prefix, and one on this server must not see it.
+        int hidden = hidesReply ? MessageSource.HIDDEN_REPLY_LENGTH : 0;
+        routed.reply(published.buffer(), published.replyOffset() - hidden, published.replyLength() + hidden)
                 .openBody(published.headersLength(), published.bodyLength() - published.headersLength())
                 .put(published.buffer(), published.bodyOffset(), published.bodyLength())
                 .close();
-        return router.publish(
-                        isTraced ? TracedDelivery.disabled(routed.view()) : routed.view(),
-                        matchCache,
-                        MessageSource.PARTITIONING)
-                > 0;
+        Message copy = isTraced ? TracedDelivery.disabled(routed.view()) : routed.view();
+        if (hidesReply) {
+            copy.moveReply(hidden);
+        }
+        MessageSource source = hidesReply ? MessageSource.PARTITIONING_BEHIND_GATEWAY : MessageSource.PARTITIONING;
+        return router.publish(copy, matchCache, source) > 0;
     }
 
     private void view(Message message) {

@@ -77,8 +77,10 @@ final class UnroutedMessages {
         Message copy = OutboundMessage.copyOf(message);
         copy.origin(message.origin());
         long deadline = receiver.nanoTime() + receiver.waitNanos(isRequestOfClient(message, source));
+        // The copy lacks a hidden prefix. While it waits, the requester's subscription reaches the other servers.
+        MessageSource ofCopy = source.hidesReply() ? MessageSource.PARTITIONING : source;
         queues.computeIfAbsent(receiver, same -> new ArrayDeque<>())
-                .add(new Waiting(copy, matchCache, source, deadline));
+                .add(new Waiting(copy, matchCache, ofCopy, deadline));
         bytes += sizeOf(copy);
         if (bytes > BYTES_MAX / 4 && receiver.stallsPublishers()) {
             router.batch().askToStall(STALL_NANOS_MAX * bytes / BYTES_MAX);
@@ -97,7 +99,9 @@ final class UnroutedMessages {
     }
 
     private static boolean isPassedOn(MessageSource source) {
-        return source == MessageSource.SERVICE_IMPORT || source == MessageSource.PARTITIONING;
+        return source == MessageSource.SERVICE_IMPORT
+                || source == MessageSource.PARTITIONING
+                || source == MessageSource.PARTITIONING_BEHIND_GATEWAY;
     }
 
     private static int sizeOf(Message message) {

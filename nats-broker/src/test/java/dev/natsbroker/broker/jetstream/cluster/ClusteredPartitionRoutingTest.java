@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Partitions are added while clients publish on each server of a cluster, on a leaf node, and behind a gateway. */
 @Tag("full")
@@ -67,6 +68,18 @@ class ClusteredPartitionRoutingTest {
                             .path("stream")
                             .asString())
                     .isEqualTo(orders.partitionOf("ann")));
+            assertNewClientsBehindTheGatewayAreAnswered(admin, orders.partitionOf("ann"));
+        }
+    }
+
+    /** Their reply subjects have the gateway's prefix. One of the leaders is the server at which the gateway ends. */
+    private static void assertNewClientsBehindTheGatewayAreAnswered(ClusterClient admin, String partition) {
+        for (String leader : List.of("S1", "S2", "S3")) {
+            admin.makeLeader(partition, leader);
+            JsonNode ack = admin.cluster().connect("FAR").once("orders.ann.hello", new Headers(), "");
+            assertThat(ack.path("stream").asString(""))
+                    .as("%s from %s", ack, leader)
+                    .isEqualTo(partition);
         }
     }
 
