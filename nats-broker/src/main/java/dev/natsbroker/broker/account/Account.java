@@ -43,6 +43,7 @@ public final class Account {
     private volatile @Nullable PermissionOptions refused;
     private volatile @Nullable ResponseWatcher responseWatcher;
     private volatile byte @Nullable [] partitionGroups;
+    private volatile boolean routesToPartitions;
     private volatile boolean removed;
 
     /** An account that belongs to no broker. */
@@ -120,20 +121,28 @@ public final class Account {
         return limits;
     }
 
-    /** Sets how the names of the {@link dev.natsbroker.broker.message.PartitionGroups} begin that this server joins; null if it joins none. */
-    public void partitionGroups(byte @Nullable [] prefix) {
+    /** How the names of the {@link dev.natsbroker.broker.message.PartitionGroups} of its streams begin; null without JetStream. */
+    public byte @Nullable [] partitionGroups() {
+        return partitionGroups;
+    }
+
+    public void partitionGroups(byte[] prefix) {
         partitionGroups = prefix;
     }
 
     /** Whether this server passes publishes to their partitions. */
     public boolean routesToPartitions() {
-        return partitionGroups != null;
+        return routesToPartitions;
+    }
+
+    public void routesToPartitions(boolean routes) {
+        routesToPartitions = routes;
     }
 
     /** Whether this server is a member of the group, or will be when it learns of the stream. */
     public boolean joinsPartitionGroup(byte[] queue) {
         byte[] prefix = partitionGroups;
-        return prefix != null && Arrays.mismatch(queue, prefix) == prefix.length;
+        return routesToPartitions && prefix != null && Arrays.mismatch(queue, prefix) == prefix.length;
     }
 
     /** The subject mappings, or null if there are none. */

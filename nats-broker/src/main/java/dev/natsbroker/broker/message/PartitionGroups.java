@@ -30,9 +30,4 @@ public final class PartitionGroups {
         String name = new String(queue, UTF_8);
         return name.substring(name.lastIndexOf('.') + 1);
     }
-
-    /** The mark of a publish that the partitions of {@code stream} have. */
-    public static SuccessorMarks markOf(String stream) {
-        return SuccessorMarks.adding(null, (PREFIX + stream).getBytes(UTF_8));
-    }
 }

@@ -93,6 +93,14 @@ public final class SuccessorMarks {
         return all;
     }
 
+    /** Returns {@code others} without these marks; null if none remains. */
+    public @Nullable SuccessorMarks removedFrom(@Nullable SuccessorMarks others) {
+        List<byte[]> left = others == null
+                ? List.of()
+                : others.marks.stream().filter(mark -> !has(mark)).toList();
+        return left.isEmpty() ? null : new SuccessorMarks(left);
+    }
+
     private SuccessorMarks with(byte[] mark) {
         return has(mark)
                 ? this
@@ -122,6 +130,20 @@ public final class SuccessorMarks {
     /** Whether the publish has been sent to the successor that has joined {@code group}. */
     public boolean include(@Nullable String group) {
         return group != null && has(bytes(MARK + group));
+    }
+
+    /** The same for the group whose name has these two parts. Allocates nothing. */
+    public boolean include(byte[] prefix, byte[] rest) {
+        int restAt = MARK_BYTES.length + prefix.length;
+        for (int i = 0; i < marks.size(); i++) {
+            byte[] mark = marks.get(i);
+            if (mark.length > restAt
+                    && Arrays.equals(mark, MARK_BYTES.length, restAt, prefix, 0, prefix.length)
+                    && Arrays.equals(mark, restAt, mark.length, rest, 0, rest.length)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Adds the marks to the queue names of a copy for another server. */

@@ -38,7 +38,7 @@ final class PartitionGroup {
     private PartitionGroup(Matches<Subscription> matches, int index) {
         this.index = index;
         this.queue = matches.queue(index);
-        this.mark = PartitionGroups.markOf(PartitionGroups.streamOf(queue));
+        this.mark = SuccessorMarks.adding(null, queue);
         this.partitionNames = (PartitionGroups.streamOf(queue) + '-').getBytes(UTF_8);
         MessageSink member = IntStream.range(0, matches.groupSize(index))
                 .mapToObj(i -> matches.member(index, i).sink())
@@ -63,7 +63,10 @@ final class PartitionGroup {
     }
 
     /** A request of one importer does not reach another. Nor is a delivery stored, which could come from a consumer of the same stream. */
-boolean isMeantBy(Message message, MessageSource source) { return source.isFor(queue) && !message.awaitsAck() && (imported == null || source != MessageSource.SERVICE_IMPORT);
+    boolean isMeantBy(Message message, MessageSource source) {
+        return source.isFor(queue)
+                && !message.awaitsAck()
+                && (imported == null || source != MessageSource.SERVICE_IMPORT);
     }
 
     /** Whether a partition has stored the message already. Its header tells, because a release before 0.7.0 sets no mark. */

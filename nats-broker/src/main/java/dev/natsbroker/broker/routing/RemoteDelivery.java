@@ -126,9 +126,7 @@ final class RemoteDelivery {
             return bridge.cross(message, source, router, null);
         }
         LinkSink link = receivers.onlyLink();
-
         if (link == null || (message.isShownAsAnother() && link.kind() == ConnectionKind.LEAF)) {
-
             return deliver(message, receivers, account, source, null);
         }
         boolean isTaken = link != source.skipped()
@@ -157,6 +155,9 @@ final class RemoteDelivery {
                 || (account.joinsPartitionGroup(group.queue) && !group.mark.areAmong(marks))) {
             return marks;
         }
+        if (account.joinsPartitionGroup(group.queue) && isOnlyWayToStream(message, matches, account, source)) {
+            return group.mark.removedFrom(marks);
+        }
         for (int distance = 0; distance < OUT_OF_REACH; distance++) {
             for (int i = 0, n = matches.groupSize(group.index); i < n; i++) {
                 Subscription member = matches.member(group.index, i);
@@ -171,6 +172,17 @@ final class RemoteDelivery {
             }
         }
         return marks;
+    }
+
+    /** Whether a stream that this server knows gets a publish of another cluster from here, and so cannot have got a marked copy. */
+    private static boolean isOnlyWayToStream(
+            Message message, Matches<Subscription> matches, Account account, MessageSource source) {
+        return source.kind() == ConnectionKind.GATEWAY
+                && !source.isForGroupsOnly()
+                && account.captured().match(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                && IntStream.range(0, matches.plainCount())
+                        .noneMatch(i -> matches.plain(i).sink() instanceof LinkSink link
+                                && link.kind() == ConnectionKind.GATEWAY);
     }
 
     /** Forwards the message to other accounts. Must come last, because publishing there may reenter this object. */

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
@@ -292,6 +293,29 @@ class RemoteDeliveryTest {
 
         // then
         assertThat(receivers.received).containsExactly("a $JS.SENT.group");
+    }
+
+    /** Were another server to find the partition, the publishes that this one routes a moment later could overtake. */
+    @ParameterizedTest
+    @CsvSource({"true, false, false", "true, true, true", "false, false, true"})
+    void shouldLeaveAPublishToTheUndividedStreamUntilItLearnsOfThePartitions(
+            boolean routes, boolean mayBeInOtherCluster, boolean isPassedOn) {
+        // given
+        String group = PartitionGroups.prefixOf("own") + "A";
+        account.partitionGroups(bytes(PartitionGroups.prefixOf("own")));
+        account.routesToPartitions(routes);
+        account.captured().ofStream("A", List.of("a"), false);
+        subscribe(mayBeInOtherCluster ? new Link(ConnectionKind.GATEWAY) : receivers, "a", null, 1);
+        subscribe(receivers, "a", group, 1);
+        QueueNames arrived = new QueueNames();
+        arrived.add(bytes(group));
+        SuccessorMarks.adding(null, bytes(group)).addTo(arrived);
+
+        // when
+        router.publish(message("a"), matchCache, MessageSource.ofServer(ConnectionKind.GATEWAY, null, arrived));
+
+        // then
+        assertThat(receivers.received).containsExactly(isPassedOn ? "a " + group + " $JS.SENT." + group : "a");
     }
 
     private void publish(int count, MessageSource source) {

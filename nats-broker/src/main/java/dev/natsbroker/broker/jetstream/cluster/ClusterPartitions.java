@@ -18,6 +18,9 @@ record ClusterPartitions(ClusterContext cluster, StreamOwners streamOwners, Elec
         boolean mayRoute =
                 streamOwners.local().isServing() && cluster.catalog().canRouteToPartitions(cluster.livePeers());
         for (JetStreamAccount account : cluster.engine().accounts()) {
+            if (account.core().partitionGroups() == null) { // other servers may route before this one does
+                hostOf(account).nameGroups();
+            }
             if (!mayRoute) {
                 account.partitions().stop();
             } else if (account.isEnabled() && !account.partitions().hasStarted()) {
@@ -29,16 +32,20 @@ record ClusterPartitions(ClusterContext cluster, StreamOwners streamOwners, Elec
     private void start(JetStreamAccount account) {
         AccountStreams streams = cluster.catalog().configsOf(account.name());
         account.partitions()
-                .start(new PartitionHost(
-                        account.core(),
-                        cluster.control(),
-                        cluster.replicas().clock(),
-                        cluster.log(),
-                        cluster.bootstrapRecord().id(),
-                        streams,
-                        name -> expectsLeaderOf(new StreamKey(account.name(), name))));
-        account.partitions()
-                .changed(streams.all().stream().map(StreamConfig::name).toList());
+                .start(
+                        hostOf(account),
+                        streams.all().stream().map(StreamConfig::name).toList());
+    }
+
+    private PartitionHost hostOf(JetStreamAccount account) {
+        return new PartitionHost(
+                account.core(),
+                cluster.control(),
+                cluster.replicas().clock(),
+                cluster.log(),
+                cluster.bootstrapRecord().id(),
+                cluster.catalog().configsOf(account.name()),
+                name -> expectsLeaderOf(new StreamKey(account.name(), name)));
     }
 
     private boolean expectsLeaderOf(StreamKey key) {

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.routing.ApiGuard;
 import dev.natsbroker.broker.routing.GuardedPublisher;
 import dev.natsbroker.broker.runtime.HeapBudget;
@@ -260,6 +261,12 @@ final class AccountOnLane implements StreamHost {
     @Override
     public boolean routesToPartitions() {
         return account.routesToPartitions();
+    }
+
+    @Override
+    public boolean isRoutedTo(byte[] whole, SuccessorMarks marks) {
+        byte[] prefix = account.partitionGroups();
+        return prefix != null && marks.include(prefix, whole);
     }
 
     @Override

@@ -265,14 +265,16 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         List<CompletableFuture<?>> resuming = new ArrayList<>();
         if (!isClustered) {
             account.partitions()
-                    .start(new PartitionHost(
-                            core,
-                            setup.control(),
-                            setup.clock(),
-                            setup.log(),
-                            setup.server().id(),
-                            account.configs(),
-                            name -> false));
+                    .start(
+                            new PartitionHost(
+                                    core,
+                                    setup.control(),
+                                    setup.clock(),
+                                    setup.log(),
+                                    setup.server().id(),
+                                    account.configs(),
+                                    name -> false),
+                            List.of());
             resuming.add(account.changes().add(activation.restart(account)));
         }
         for (JetStreamRecovery.Recovered each : activation.take(core.name())) {

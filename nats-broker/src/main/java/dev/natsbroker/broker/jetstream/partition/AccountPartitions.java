@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.jetstream.partition;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.natsbroker.broker.jetstream.model.Partition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.Collection;
@@ -25,15 +23,17 @@ public final class AccountPartitions {
         return host != null;
     }
 
-    /** Begins to route. The streams that exist already are then reported as {@link #changed}. */
-    public void start(PartitionHost server) {
+    /** Begins to route, for the streams that exist already. Until it has joined their groups, other servers find the partitions. */
+    public void start(PartitionHost server, List<String> streams) {
         host = server;
-        server.account().partitionGroups(server.groupPrefix().getBytes(UTF_8));
+        server.nameGroups();
+        changed(streams);
+        server.account().routesToPartitions(true);
     }
 
     public void stop() {
         if (host != null) {
-            host.account().partitionGroups(null);
+            host.account().routesToPartitions(false);
             host = null;
         }
         routers.values().forEach(PartitionRouter::close);

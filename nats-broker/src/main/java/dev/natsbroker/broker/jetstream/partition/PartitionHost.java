@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.partition;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.rules.StreamLookup;
@@ -25,6 +27,11 @@ public record PartitionHost(
         String jetStream,
         StreamLookup streams,
         Predicate<String> expectsLeader) {
+    /** Lets the account's streams tell the marks of their own partitions from those of another account or JetStream. */
+    public void nameGroups() {
+        account.partitionGroups(groupPrefix().getBytes(UTF_8));
+    }
+
     String groupPrefix() {
         return PartitionGroups.prefixOf(ShortHash.of(jetStream + ' ' + account.name()));
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Partition;
@@ -20,7 +22,6 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.refusal.RefusalCause;
@@ -53,7 +54,7 @@ final class PublishReceiver implements LaneReceiver {
     private final SpaceWait spaceWait;
     private final PublishHandover handover;
     private final IncomingMessage incoming = new IncomingMessage();
-    private final SuccessorMarks ofPartitions;
+    private final byte[] streamName;
 
     /** Null unless the stream is a partition, or has been. */
     private volatile @Nullable RoutedPublishes routed;
@@ -84,7 +85,7 @@ final class PublishReceiver implements LaneReceiver {
         this.spaceWait = new SpaceWait(context, checks.queueSpace(), listeners, commit, this::storeNow);
         this.uncommitted = new UncommittedPublishes(context, commit);
         this.handover = new PublishHandover(context, commit, uncommitted, this::store);
-        this.ofPartitions = PartitionGroups.markOf(context.config().name());
+        this.streamName = context.config().name().getBytes(UTF_8);
     }
 
     /** Called before the stream subscribes according to its configuration. */
@@ -127,7 +128,7 @@ final class PublishReceiver implements LaneReceiver {
     @Override
     public LaneReceiver forMarked(SuccessorMarks marks) {
         RoutedPublishes partition = routed;
-        if (ofPartitions.areAmong(marks) || (partition != null && partition.getsRoutedCopy(marks))) {
+        if (context.host().isRoutedTo(streamName, marks) || (partition != null && partition.getsRoutedCopy(marks))) {
             return IGNORING;
         }
         return new LaneReceiver() {
@@ -211,7 +212,6 @@ final class PublishReceiver implements LaneReceiver {
             } else if (incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
                 batches.atomic(incoming);
             } else if (incoming.isRouted() || !stamped.publish(incoming)) { // a producer numbers for one stream
-
                 ingest.publish(incoming);
             }
         } catch (RuntimeException e) {

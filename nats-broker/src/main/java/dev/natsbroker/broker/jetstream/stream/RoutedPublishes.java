@@ -11,7 +11,6 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.Subjects;
@@ -36,7 +35,6 @@ final class RoutedPublishes {
     private final String prefix;
     private final byte[] seenPrefix;
     private final byte[] whole;
-    private final SuccessorMarks ofWhole;
 
     /** Null if an update has removed the metadata. */
     private final @Nullable Partition described;
@@ -50,7 +48,6 @@ final class RoutedPublishes {
         this.prefix = prefix;
         this.seenPrefix = RoutedSubjects.prefixOf(context.config().name(), false);
         this.whole = name.getBytes(UTF_8);
-        this.ofWhole = PartitionGroups.markOf(name);
         this.described = Partition.in(context.config());
     }
 
@@ -60,7 +57,7 @@ final class RoutedPublishes {
 
     /** Whether a server has routed the publish that has arrived with a prefix and these marks. Thread-safe. */
     boolean getsRoutedCopy(SuccessorMarks marks) {
-        return ofWhole.areAmong(marks);
+        return context.host().isRoutedTo(whole, marks);
     }
 
     /** Points {@code incoming} at the message as it was published; returns why it cannot be stored, or null. */

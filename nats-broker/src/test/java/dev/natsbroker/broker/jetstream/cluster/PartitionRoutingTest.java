@@ -29,9 +29,10 @@ class PartitionRoutingTest {
         listen: "127.0.0.1:-1"
         jetstream { store_dir: '%s' }
         accounts {
-          APP { jetstream: enabled, exports: [{service: "orders.>"}], imports: [{stream: {account: SHOP, subject: "sold.>"}, to: "orders.>"}]
+          APP { jetstream: enabled, exports: [{service: "orders.>"}, {stream: "orders.>"}], imports: [{stream: {account: SHOP, subject: "sold.>"}, to: "orders.>"}]
                 users: [{user: app, password: app}, {user: limited, password: limited, permissions: {publish: "orders.ann.>"}}] }
-          SHOP { users: [{user: shop, password: shop}], exports: [{stream: "sold.>"}], imports: [{service: {account: APP, subject: "orders.>"}}] }
+          AUDIT { jetstream: enabled, users: [{user: audit, password: audit}], imports: [{stream: {account: APP, subject: "orders.>"}}] }
+              SHOP { users: [{user: shop, password: shop}], exports: [{stream: "sold.>"}], imports: [{service: {account: APP, subject: "orders.>"}}] }
         }""";
 
     private ReplicatedCluster servers;
@@ -142,19 +143,22 @@ class PartitionRoutingTest {
     }
 
     @Test
-void shouldNotStoreWhatItsOwnConsumerDelivers() throws Exception {
-PartitionedOrders orders = byCustomer(1);
-Subscription reader = client.connection().subscribe("orders.push.billing");
-client.ok("CONSUMER.CREATE.ORDERS-0.c", "{'stream_name':'ORDERS-0','config':{'name':'c','deliver_subject':'orders.push.billing'}}");
+    void shouldNotStoreWhatItsOwnConsumerDelivers() throws Exception {
+        PartitionedOrders orders = byCustomer(1);
+        Subscription reader = client.connection().subscribe("orders.push.billing");
+        client.ok(
+                "CONSUMER.CREATE.ORDERS-0.c",
+                "{'stream_name':'ORDERS-0','config':{'name':'c','deliver_subject':'orders.push.billing'}}");
 
-publish("orders.ann.paid", "order");
-next(1, reader);
-publish("orders.ann.paid", "marker");
+        publish("orders.ann.paid", "order");
+        next(1, reader);
+        publish("orders.ann.paid", "marker");
 
-assertThat(orders.await(2)).extracting(Stored::text).containsExactly("order", "marker");
-}
+        assertThat(orders.await(2)).extracting(Stored::text).containsExactly("order", "marker");
+    }
 
-@Test void shouldNeedNoFurtherPermissionOrImport() throws Exception {
+    @Test
+    void shouldNeedNoFurtherPermissionOrImport() throws Exception {
         PartitionedOrders orders = byCustomer(4);
         ClusterClient shop = servers.connect("S", "shop");
 
@@ -166,6 +170,18 @@ assertThat(orders.await(2)).extracting(Stored::text).containsExactly("order", "m
                 .allMatch(each -> each.stream().equals(orders.partitionOf("ann")))
                 .extracting(Stored::subject)
                 .containsExactly("orders.ann.a", "orders.ann.b", "orders.ann.c");
+    }
+
+    @Test
+    void shouldAlsoReachAStreamOfTheSameNameElsewhere() throws Exception {
+        PartitionedOrders orders = byCustomer(4);
+        PartitionedOrders audited = new PartitionedOrders(servers.connect("S", "audit"), 1, "customer", 0);
+
+        client.connection().publish("orders.ann.paid", "plain".getBytes(UTF_8));
+        publish(orders.prefixOf("ann") + "orders.ann.paid", "prefixed");
+
+        assertThat(orders.await(2)).extracting(Stored::text).containsExactly("plain", "prefixed");
+        assertThat(audited.await(2)).extracting(Stored::text).containsExactly("plain", "prefixed");
     }
 
     @Test

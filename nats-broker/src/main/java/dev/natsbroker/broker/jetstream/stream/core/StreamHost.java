@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import java.security.SecureRandom;
 import java.util.function.BooleanSupplier;
@@ -155,6 +156,11 @@ public interface StreamHost {
 
     /** Whether the servers find the partitions of publishes. */
     default boolean routesToPartitions() {
+        return false;
+    }
+
+    /** Whether a publish with these marks has been sent to the partitions of the account's stream with this name. Thread-safe. */
+    default boolean isRoutedTo(byte[] whole, SuccessorMarks marks) {
         return false;
     }
 
