@@ -4,16 +4,18 @@
 # A suite is a part of the slow JUnit tests: those with a tag, or the others of some modules. The check full leaves out exactly these, so
 # a test with any other tag, or in any other module, runs there.
 tags=(processes reference executable upgrade databases applications capture node-scripts tutorial)
+# The sample for Flink is no module of the build, and has a check of its own.
+built_samples=$(dirname samples/*/pom.xml | sed '\,^samples/flink$,d' | paste -s -d ' ')
 declare -A modules_of_suite=(
   [starter]='nats-spring nats-broker-test nats-spring-boot-starter nats-broker-bench'
   [autoconfigure]=nats-autoconfigure
   [integrations]='nats-spring-cloud-stream nats-spring-modulith nats-spring-websocket nats-spring-debezium'
-  [samples]=$(dirname samples/*/pom.xml | paste -s -d ' ')
+  [samples]=$built_samples
   [helm]=helm
 )
 suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
-external=(scripts site alerts "${suites[@]}" newest-jdk newest-postgres archives launcher sample-script javascript-client status-page browser console chart image faults
+external=(scripts site alerts "${suites[@]}" newest-jdk newest-postgres archives launcher sample-script flink javascript-client status-page browser console chart image faults
   crlf locale arm windows gradle rollback released-tests release)
 # shellcheck disable=SC2034 # for the scripts that include this
 all=(quick analysis full "${external[@]}")
@@ -69,7 +71,7 @@ inputs_of() {
     alerts) own=(helm/nats/alerts helm/src/test/prometheus) ;;
     chart) own=(helm/nats) ;;
     tutorial) used=$server own=(README.md docs/{tutorial,permissions}.md samples/Greetings.java) ;;
-    released-tests) tested=$server used="$(dirname nats-*/pom.xml samples/*/pom.xml)" ;;
+    released-tests) tested=$server used="$(dirname nats-*/pom.xml) $built_samples" ;;
     newest-jdk) tested="$server nats-autoconfigure nats-broker" ;;
     newest-postgres) tested=nats-spring-debezium ;;
     locale) tested=nats-broker ;;
@@ -81,6 +83,7 @@ inputs_of() {
     image) tested=helm used=$server own=(Dockerfile .dockerignore) ;;
     faults) used="$server nats-broker-bench" own=(nats-broker-bench/faults.sh) ;;
     sample-script) used=samples/exactly-once own=(samples/run) ;;
+    flink) used=$server own=(samples/flink samples/pom.xml) ;;
     gradle) used=nats-spring-boot-starter own=(.ci/gradle docs/getting-started.md 'nats-*/pom.xml') ;;
     *) contains "$1" "${suites[@]}" || fail "the check '$1' has no inputs: name them in .ci/lib/external.sh" ;;
   esac
