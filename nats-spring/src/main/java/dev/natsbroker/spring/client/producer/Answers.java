@@ -53,7 +53,7 @@ final class Answers {
         queue.answered();
         // A stream that recognizes the producer's own id reports a duplicate, but the application has published only
         // once.
-        boolean isOwnRepeat = ack.isDuplicate() && publish.addedId() != null;
+        boolean isOwnRepeat = ack.isDuplicate() && publish.hasIdOfProducer();
         ledger.end(publish, new PublishOutcome.Stored(isOwnRepeat ? reply.ackAsOriginal() : ack), now);
         if (stamp != null && stamp.has(Stamp.OPEN)) {
             ids.opened(publish, reply.session(stamp.name(), ack, ids::successorFor, now), now, changed);

@@ -169,7 +169,7 @@ final class MovedPublishes {
         if (reply.outcome() instanceof PublishOutcome.Stored stored) {
             ledger.end(
                     held.publish,
-                    held.publish.addedId() == null ? stored : new PublishOutcome.Stored(reply.ackAsOriginal()),
+                    held.publish.hasIdOfProducer() ? new PublishOutcome.Stored(reply.ackAsOriginal()) : stored,
                     now);
         } else if (reply.outcome() instanceof PublishFailure refusal) {
             refused(held, refusal, now);
@@ -238,9 +238,10 @@ final class MovedPublishes {
                 .map(held -> held.publish);
     }
 
+    /** The parent's "not stored" does not cover an attempt that the server has routed to the new partition, so the added id stays. */
     private void release(PendingPublish publish, long now) {
         StreamMessage given = publish.call().message();
-        String id = publish.isOutcomeUnknown() ? publish.addedId() : null;
+        String id = publish.keepAddedId();
         Headers headers =
                 id == null ? given.headers() : new Headers(given.headers()).put(NatsJetStreamConstants.MSG_ID_HDR, id);
         try {

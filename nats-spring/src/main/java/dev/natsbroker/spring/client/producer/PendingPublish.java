@@ -30,6 +30,7 @@ final class PendingPublish {
     private @Nullable Stamp stamp;
 
     private @Nullable String addedId;
+    private @Nullable String keptId;
     private boolean mayHaveAddedId = true;
     private boolean isProbe;
     private int attempts;
@@ -147,6 +148,19 @@ final class PendingPublish {
 
     void addedId(String id) {
         addedId = id;
+    }
+
+    /** Returns the added id, for the headers of its next address, and remembers it for all later ones. */
+    @Nullable
+    String keepAddedId() {
+        if (addedId != null) {
+            keptId = addedId;
+        }
+        return keptId;
+    }
+
+    boolean hasIdOfProducer() {
+        return addedId != null || keptId != null;
     }
 
     boolean needsId() {
