@@ -77,7 +77,7 @@ groups:
           summary: Server {{ $labels.instance }} knows replicas that are missing or behind
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsPartitionsBroken
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"partition_missing|partition_mismatch|partition_conflict|consumer_partial",severity="problem"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"partition_missing|partition_mismatch|partition_conflict|consumer_partial|stream_retired",severity="problem"}) > 0
         for: 5m
         labels: {severity: critical}
         annotations:

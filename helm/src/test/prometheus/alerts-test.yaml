@@ -240,10 +240,11 @@ tests:
       - {series: 'nats_broker_findings{job="nats",kind="partition_mismatch",severity="problem"}', values: '1+0x60'}
       - {series: 'nats_broker_findings{job="nats",kind="partition_conflict",severity="problem"}', values: '1+0x60'}
       - {series: 'nats_broker_findings{job="nats",kind="consumer_partial",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_retired",severity="problem"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsPartitionsBroken"}', value: 4}]
+        exp_samples: [{labels: '{alertname="NatsPartitionsBroken"}', value: 5}]
   - name: PartitionSkewed
     interval: 1m
     input_series:

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Findings of the stream ORDERS, whose four partitions are configured as the starter does it. */
@@ -125,6 +126,76 @@ class PartitionFindingsTest extends ConsumerScenarioFixture {
                 .mapping(MappingOptions.of("orders.*.>", "ORDERS" + rest))
                 .build());
         server.expect("problem partition_mismatch");
+    }
+
+    @Test
+    void shouldAcceptAMappingWithAFormerCount() {
+        create(BY_CUSTOMER + ",'partition.former_counts':'2'");
+        NatsBroker broker = server.broker().broker();
+
+        broker.reload(broker.options().toBuilder()
+                .mapping(MappingOptions.of("orders.*.>", "ORDERS.{{partition(2,1)}}.orders.$1.>"))
+                .build());
+
+        server.expectHealthy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",'durable_name':'reader'"})
+    void shouldFindAReaderOfTheRetiredStreamUntilItReadsThePartitions(String settings) {
+        retire();
+        read("ORDERS", settings);
+        server.expectHealthy();
+
+        server.pass(11);
+        expectTitle("warning stream_retired", "Consumer reader of ORDERS waits on a retired stream");
+        server.publish("orders.ann.paid", 1);
+        server.expectRemedy("ORDERS-0 to ORDERS-3", "problem stream_retired");
+
+        List.of(0, 1, 2, 3).forEach(number -> read("ORDERS-" + number, settings));
+        server.expectHealthy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ",'durable_name':'reader','metadata':{'spring.result_ids':'position'}",
+                ",'max_expires':6000000000",
+                ",'filter_subject':'orders.all'"
+            })
+    void shouldAcceptListenersAndReadersOfOtherSubjectsOnTheRetiredStream(String settings) {
+        retire();
+        server.consumer("ORDERS", "unused", "");
+        read("ORDERS", settings);
+
+        server.pass(11);
+        pull("ORDERS");
+
+        server.expectHealthy();
+    }
+
+    /** The retired stream has a wider subject than the partitions. */
+    private void retire() {
+        create(BY_CUSTOMER + ",'partition.former_counts':'0'");
+        server.api(
+                "STREAM.CREATE.ORDERS",
+                "{'name':'ORDERS','subjects':['ORDERS.retired.>','orders.>'],'metadata':{'partition.state':'retired'}}");
+    }
+
+    private void read(String stream, String settings) {
+        server.api("CONSUMER.CREATE." + stream + ".reader", """
+                {'stream_name':'%s','config':{'name':'reader','ack_policy':'none','deliver_policy':'new',
+                 'inactive_threshold':3600000000000%s}}""".formatted(stream, settings));
+        server.client().send("SUB to.%1$s %1$s\r\n".formatted(stream));
+        pull(stream);
+    }
+
+    private void pull(String stream) {
+        server.client().send("PUB $JS.API.CONSUMER.MSG.NEXT.%1$s.reader to.%1$s 1\r\n1\r\n".formatted(stream));
+        assertThat(server.api("CONSUMER.INFO." + stream + ".reader", "")
+                        .path("num_waiting")
+                        .asInt())
+                .isPositive();
     }
 
     @Test

@@ -140,9 +140,13 @@ public record Partition(StreamConfig config, String whole, int number, int count
 
     /** The first token of a mapping's destination, which names the count once that has grown. */
     public String mappedToken() {
-        return config.metadata().getOrDefault("partition.former_counts", "0").equals("0")
-                ? whole
-                : whole + "-of" + count;
+        return mappedTokenAt(count);
+    }
+
+    public String mappedTokenAt(int partitions) {
+        return formerCounts().stream().anyMatch(former -> former > 0 && former < partitions)
+                ? whole + "-of" + partitions
+                : whole;
     }
 
     public static String nameOf(String whole, int number) {

@@ -55,6 +55,7 @@ public enum FindingKind {
     SILENCE_UNKNOWN("streams"),
     CONSUMER_MISSED("consumers"),
     CONSUMER_PARTIAL("consumers"),
+    STREAM_RETIRED("consumers"),
     CONSUMER_FAILING("consumers"),
     CONSUMER_NO_CLIENT("consumers"),
     CONSUMER_STALLED("consumers"),

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the partitioned streams, and collects what their checks need, also from the other servers that lead partitions. */
 final class PartitionChecks {
@@ -72,6 +73,7 @@ final class PartitionChecks {
                         .flatMap(each -> Stream.ofNullable(ledHere.get(each.name())))
                         .forEach(entry -> own.put(entry, Objects.requireNonNull(led.get(entry))));
                 new PartitionComparison(inspection, stream, summaries, own).run(inquiry);
+                checkRetired(stream, ledHere.get(stream.name()), summaries, created);
             } else if (!inquiry.silentLanes().isEmpty()
                     && stream.partitions().stream().anyMatch(each -> ledHere.containsKey(each.name()))) {
                 inspection.skip(
@@ -79,6 +81,22 @@ final class PartitionChecks {
                         "The leaders of some partitions have not responded within " + TIMEOUT.toMillis() + " ms.");
             }
         }
+    }
+
+    private void checkRetired(
+            PartitionedStream stream,
+            @Nullable StreamEntry undivided,
+            Map<String, PartitionSummary> summaries,
+            Map<String, Instant> created) {
+        if (undivided == null || !Partition.isRetired(undivided.config())) {
+            return;
+        }
+        List<String> names = stream.partitions().stream().map(Partition::name).toList();
+        new RetiredStreamCheck(
+                        inspection, stream, names.stream().map(summaries::get).toList())
+                .run(
+                        Objects.requireNonNull(led.get(undivided)),
+                        created.getOrDefault(names.get(names.size() - 1), Instant.MAX));
     }
 
     private Map<String, Instant> creationTimes(JetStreamAccount account) {
@@ -89,11 +107,12 @@ final class PartitionChecks {
         return created;
     }
 
-    /** Those of the partitions of each stream of which this server leads one. */
+    /** Those of the partitions of each stream of which this server leads one, or the retired stream. */
     private Map<String, PartitionSummary> summaries(
             String account, List<PartitionedStream> streams, Map<String, StreamEntry> ledHere) {
         Set<String> wanted = streams.stream()
-                .filter(stream -> stream.partitions().stream().anyMatch(each -> ledHere.containsKey(each.name())))
+                .filter(stream -> ledHere.containsKey(stream.name())
+                        || stream.partitions().stream().anyMatch(each -> ledHere.containsKey(each.name())))
                 .flatMap(stream -> stream.partitions().stream())
                 .map(Partition::name)
                 .collect(Collectors.toSet());

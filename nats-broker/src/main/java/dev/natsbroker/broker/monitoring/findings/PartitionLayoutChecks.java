@@ -86,16 +86,17 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
     void conflicts(List<PartitionedStream> partitioned) {
         SubjectSet subjects = SubjectSet.of(stream.first().filters());
         plainStreams().forEach(plain -> {
-            if (plain.name().equals(stream.name()) && !Partition.isRetired(plain)) {
+            boolean hasItsName = plain.name().equals(stream.name());
+            if (hasItsName && !Partition.isRetired(plain)) {
                 conflict(
                         plain.name(),
                         "shares its name with a stream without partitions",
                         "Clients that use that name may get either.");
-            } else if (subjects.overlaps(SubjectSet.of(plain.subjects()))) {
+            } else if (!hasItsName && subjects.overlaps(SubjectSet.of(plain.subjects()))) {
                 conflict(
                         plain.name(),
                         "shares subjects with stream " + plain.name(),
-                        "That stream acknowledges what a client publishes without a mapping, and no partition gets it.");
+                        "That stream stores and acknowledges a publish beside the partition, so a client may get the answer of either.");
             }
         });
         for (PartitionedStream other : partitioned) {
@@ -104,7 +105,7 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                 conflict(
                         other.name(),
                         "shares subjects with stream " + other.name(),
-                        "Both have partitions, and a message reaches only one.");
+                        "Both have partitions, and it depends on the publisher whether one stores a message or both do.");
             }
         }
     }

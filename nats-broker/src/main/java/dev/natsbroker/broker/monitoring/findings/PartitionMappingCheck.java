@@ -72,8 +72,10 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
             return null;
         }
         if (!parts[0].equals(stream.first().mappedToken())) {
-            return "No partition stores that any more: it must begin with "
-                    + stream.first().mappedToken() + '.';
+            return isOfFormerCount(parts[0], parts[1])
+                    ? null
+                    : "No partition stores " + mapped + ": it must begin with "
+                            + stream.first().mappedToken() + '.';
         }
         String sends = "It sends " + subject + " to partition " + parts[1];
         Predicate<String> belongsThere = key -> apply(hash, key).startsWith(parts[1] + '.');
@@ -91,6 +93,14 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
                         + apply(hash, key).split("\\.", -1)[0] + '.';
     }
 
+    /** The server finds the present partition of a message with such a prefix. */
+    private boolean isOfFormerCount(String token, String number) {
+        return stream.first().formerCounts().stream()
+                .filter(count -> stream.first().mappedTokenAt(count).equals(token))
+                .flatMapToInt(count -> IntStream.range(0, count))
+                .anyMatch(former -> Integer.toString(former).equals(number));
+    }
+
     private static String apply(SubjectTransform transform, String subject) {
         byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
         return new String(transform.apply(bytes, 0, bytes.length, NOT_RANDOM), StandardCharsets.UTF_8);
@@ -103,7 +113,8 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
                 .because("The stream has " + stream.first().division() + ", and the mapping is to "
                         + mapping.destination() + ". " + error
                         + " A key that is sent to two partitions loses its order.")
-                .remedy("Write {{partition(" + stream.first().count()
-                        + ",N)}} in the mapping, where the key is the Nth * of its source, and reload each server.")));
+                .remedy("Remove the mapping, which servers do not need since 0.7.0. Or write {{partition("
+                        + stream.first().count()
+                        + ",N)}} in it, where the key is the Nth * of its source. Then reload each server.")));
     }
 }
