@@ -84,19 +84,17 @@ function OtherClients({ whole }: { whole: PartitionedStream }) {
   const mappings = mappingsOf(whole);
   return (
     <Card title="Publishing from other clients">
-      {mappings.length > 0 ? (
-        <div className="stack">
-          <p>The starter chooses the partition itself. Other clients need this in the account’s mappings:</p>
-          {mappings.map((mapping) => (
-            <code key={mapping}>{mapping}</code>
-          ))}
-        </div>
-      ) : (
-        <p>
-          The key is the header {KEY_HEADER}, which a mapping cannot read. A client puts <code>{whole.stream}.N.</code>{' '}
-          before the subject, where N is the key’s FNV-1a hash of 32 bits, modulo {whole.count}.
-        </p>
-      )}
+      <div className="stack">
+        <p>Any client publishes to the stream’s subjects, and the server finds the partition.</p>
+        {mappings.length > 0 ? (
+          <p>Only nats-server and servers before 0.7.0 need this in the account’s mappings:</p>
+        ) : (
+          <p>The key is the header {KEY_HEADER}, or the subject of a message without it.</p>
+        )}
+        {mappings.map((mapping) => (
+          <code key={mapping}>{mapping}</code>
+        ))}
+      </div>
     </Card>
   );
 }

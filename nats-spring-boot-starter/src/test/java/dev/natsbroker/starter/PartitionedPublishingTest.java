@@ -329,7 +329,19 @@ class PartitionedPublishingTest {
     }
 
     @Test
-    void shouldFailAPublisherThatDoesNotKnowOfThePartitions() {
+    void shouldStoreTheMessageOfAPublisherThatDoesNotKnowOfThePartitions() {
+        assumeTrue(TestServer.isEmbedded(), "nats-server does not find the partition");
+        var first = jetStream().publish(subject("ann.placed"), 1);
+
+        var second = run().getBean(JetStreamOperations.class).publish(subject("ann.paid"), 2);
+
+        assertThat(second.getStream()).isEqualTo(first.getStream());
+        assertThat(second.getSeqno()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldFailAPublisherThatDoesNotKnowOfThePartitionsOnNatsServer() {
+        assumeTrue(System.getProperty(TestServer.REFERENCE) != null, "needs nats-server");
         jetStream();
         JetStreamOperations unaware = run("nats.jetstream.publish-timeout=1s").getBean(JetStreamOperations.class);
 

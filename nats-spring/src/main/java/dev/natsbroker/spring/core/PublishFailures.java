@@ -116,7 +116,8 @@ public final class PublishFailures {
         }
         return new JetStreamException(
                 what + " was not stored: no stream has this subject, or the stream has no leader for the moment;"
-                        + " create a stream, add the subject to one, declare its stream here if that has partitions, or publish again",
+                        + " create a stream, add the subject to one, declare its stream here if that has partitions"
+                        + " (on nats-server, or before NATS Broker 0.7.0), or publish again",
                 0,
                 cause);
     }
