@@ -9,4 +9,6 @@
   </root>
   <!-- Tests make handlers fail on purpose. -->
   <logger name="dev.natsbroker" level="OFF"/>
+  <!-- A test reads its warnings. -->
+  <logger name="dev.natsbroker.spring.topology.OtherReaders" level="WARN"/>
 </configuration>

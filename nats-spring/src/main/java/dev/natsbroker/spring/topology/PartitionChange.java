@@ -10,6 +10,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.impl.Headers;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -66,12 +68,16 @@ final class PartitionChange {
     }
 
     /** Also tries a probe, which {@link #finish} needs, while a refusal still does no harm. */
-    void prepare(StreamConfiguration declared) throws IOException, JetStreamApiException {
+    void prepare(StreamConfiguration declared, OtherReaders readers) throws IOException, JetStreamApiException {
         PartitionChangeRules rules = new PartitionChangeRules(target, jetStream.getStreams());
+        List<ConsumerInfo> ofAllParents = new ArrayList<>();
         for (int parent : parents()) {
             rules.check(infoOf(parent).getConfiguration(), childrenOf(parent));
-            consumers.check(parent, childrenOf(parent));
+            List<ConsumerInfo> ofParent = consumers.allOf(parent);
+            consumers.check(ofParent, parent, childrenOf(parent));
+            ofAllParents.addAll(ofParent);
         }
+        readers.check(target, ofAllParents);
         for (int parent : parents()) {
             StreamConfiguration settings = settingsFrom(infoOf(parent), declared);
             for (int child : childrenOf(parent)) {

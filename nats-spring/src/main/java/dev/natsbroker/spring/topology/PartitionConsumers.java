@@ -7,6 +7,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 record PartitionConsumers(Connection connection, JetStreamManagement jetStream, Partitioning target) {
     /** Refuses consumers whose listeners could not go on. */
-    void check(int parent, List<Integer> children) throws IOException, JetStreamApiException {
-        for (ConsumerConfiguration consumer : durablesOf(parent)) {
+    void check(List<ConsumerInfo> ofParent, int parent, List<Integer> children)
+            throws IOException, JetStreamApiException {
+        for (ConsumerConfiguration consumer : durablesAmong(ofParent)) {
             DeliverPolicy start = consumer.getDeliverPolicy();
             if (start == DeliverPolicy.ByStartSequence || start == DeliverPolicy.Last) {
                 throw refusal(
@@ -71,7 +73,7 @@ record PartitionConsumers(Connection connection, JetStreamManagement jetStream, 
 
     void copy(int parent, int child) throws IOException, JetStreamApiException {
         List<String> present = namesIn(child);
-        for (ConsumerConfiguration consumer : durablesOf(parent)) {
+        for (ConsumerConfiguration consumer : durablesAmong(allOf(parent))) {
             try {
                 if (!present.contains(consumer.getDurable())) {
                     jetStream.createConsumer(target.streamOf(child), copyOf(consumer, parent, child));
@@ -116,20 +118,26 @@ record PartitionConsumers(Connection connection, JetStreamManagement jetStream, 
                 : null;
     }
 
+    private static List<ConsumerConfiguration> durablesAmong(List<ConsumerInfo> all) {
+        return all.stream()
+                .map(ConsumerInfo::getConsumerConfiguration)
+                .filter(consumer -> consumer.getDurable() != null)
+                .toList();
+    }
+
     /** A list with the configurations would leave out those without a leader. */
-    private List<ConsumerConfiguration> durablesOf(int number) throws IOException, JetStreamApiException {
-        List<ConsumerConfiguration> found = new ArrayList<>();
+    List<ConsumerInfo> allOf(int number) throws IOException, JetStreamApiException {
+        List<ConsumerInfo> found = new ArrayList<>();
         for (String name : namesIn(number)) {
             try {
-                found.add(
-                        jetStream.getConsumerInfo(target.streamOf(number), name).getConsumerConfiguration());
+                found.add(jetStream.getConsumerInfo(target.streamOf(number), name));
             } catch (JetStreamApiException e) {
                 if (e.getApiErrorCode() != ErrorCodes.CONSUMER_NOT_FOUND) {
                     throw e;
                 }
             }
         }
-        return found.stream().filter(consumer -> consumer.getDurable() != null).toList();
+        return found;
     }
 
     private List<String> namesIn(int number) throws IOException, JetStreamApiException {

@@ -38,18 +38,24 @@ public final class PartitionProvisioning {
     private final JetStreamOptions options;
     private final StreamProvisioning streams;
     private final Provision provision;
+    private final OtherReaders readers;
 
     /** Creates a provisioner that uses the given connection. */
     public PartitionProvisioning(Connection connection, JetStreamOptions options, Provision provision) {
-        this(connection, options, provision, List.of());
+        this(connection, options, provision, List.of(), List.of());
     }
 
     PartitionProvisioning(
-            Connection connection, JetStreamOptions options, Provision provision, List<String> ofOtherStreams) {
+            Connection connection,
+            JetStreamOptions options,
+            Provision provision,
+            List<String> ofOtherStreams,
+            List<ConsumerDeclaration> consumers) {
         this.connection = connection;
         this.options = options;
         this.streams = new StreamProvisioning(connection, options, provision, ofOtherStreams);
         this.provision = provision;
+        this.readers = new OtherReaders(consumers, provision);
     }
 
     /**
@@ -130,7 +136,7 @@ public final class PartitionProvisioning {
         log.info("Stream '{}' gets {}", target.stream(), target);
         return streams.ask("stream '" + target.stream() + "'", jetStream -> {
             PartitionChange change = new PartitionChange(connection, options, target);
-            change.prepare(declared);
+            change.prepare(declared, readers);
             change.finish();
             return target;
         });

@@ -271,7 +271,8 @@ public final class TopologyProvisioner implements SmartLifecycle {
         List<NatsException> outages = new ArrayList<>();
         try {
             inAnyOrder(declaredStreams, declared -> {
-                var stream = new PartitionProvisioning(connection, options, provision, subjectsOfOthers(declared));
+                var stream = new PartitionProvisioning(
+                        connection, options, provision, subjectsOfOthers(declared), topology.consumers());
                 Partitioning partitioning = Partitioning.declaredBy(declared);
                 if (partitioning == null) {
                     provisionUndivided(connection, stream, declared);
@@ -346,7 +347,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
         routesOf(connection).confirm(partitioning);
         if (!partitioning.mappings().isEmpty()) {
             log.info(
-                    "Stream '{}' has {}. Other clients can publish to it if the servers have: mappings {}",
+                    "Stream '{}' has {}. For the publishes of other clients, only nats-server and NATS Broker before 0.7.0 need: mappings {}",
                     partitioning.stream(),
                     partitioning,
                     "{ " + String.join(", ", partitioning.mappings()) + " }");

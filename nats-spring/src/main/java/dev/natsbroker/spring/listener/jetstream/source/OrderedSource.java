@@ -6,6 +6,7 @@ import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.partition.ReadOrder;
+import dev.natsbroker.spring.partition.StarterConsumers;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -35,7 +36,7 @@ public final class OrderedSource implements MessageSource {
     private static final Logger log = LoggerFactory.getLogger(OrderedSource.class);
 
     /** A pull has six heartbeats, so that a server that has died is noticed within three seconds. */
-    private static final Duration EXPIRES_MAX = Duration.ofSeconds(6);
+    private static final Duration EXPIRES_MAX = StarterConsumers.ORDERED_EXPIRES_MAX;
 
     private static final Duration INACTIVE_THRESHOLD = Duration.ofMinutes(5);
 
