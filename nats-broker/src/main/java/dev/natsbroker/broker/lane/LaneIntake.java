@@ -38,7 +38,10 @@ public final class LaneIntake implements BatchedOutput {
     /** How long publishers stall while the lane's downstream cannot keep up. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final Lane lane;
+    /** The longest stall for the number of pending messages. It grows from half of their limit on. */
+private static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+private final Lane lane;
     private final ServerLog log;
     private final PerThreadSlots<BatchPool> batchPools;
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -127,9 +130,13 @@ public final class LaneIntake implements BatchedOutput {
         } else if (bytes > STALL_BYTES) {
             batch.askToStall(STALL_NANOS);
         }
-        boolean reject = !isAdmitted
+        long messages = waitingMessages.get() + messageBatch.count();
+if (messages > waitingMessagesMax / 2 && !message.hasReply()) { // its publisher would not learn of a rejection
+batch.askToStall(FULL_NANOS * Math.min(2 * messages - waitingMessagesMax, waitingMessagesMax) / Math.max(1, waitingMessagesMax));
+}
+boolean reject = !isAdmitted
                 || bytes + message.bodyLength() > waitingBytesMax
-                || waitingMessages.get() + messageBatch.count() >= waitingMessagesMax;
+                || messages >= waitingMessagesMax;
         messageBatch.add(receiver, message, reject);
     }
 

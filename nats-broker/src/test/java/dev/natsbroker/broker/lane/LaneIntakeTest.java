@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.lane;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -60,7 +61,18 @@ class LaneIntakeTest {
     }
 
     @Test
-    void shouldWaitForTheFlush() {
+void shouldStallAPublisherWithoutAcknowledgementsBeforeItsSmallMessagesAreRejected() {
+MessageSink sink = intake(100, 1 << 20).sinkOf(receiver);
+
+IntStream.range(0, 50).forEach(i -> deliver(sink, "a", "", "", "x"));
+IntStream.range(0, 10).forEach(i -> deliver(sink, "a", "reply", "", "x"));
+assertThat(batch.takeStallNanos()).isZero();
+
+deliver(sink, "a", "", "", "x");
+assertThat(batch.takeStallNanos()).isPositive();
+}
+
+@Test void shouldWaitForTheFlush() {
         // given
         LaneIntake intake = intake(1000, 1 << 20);
 
