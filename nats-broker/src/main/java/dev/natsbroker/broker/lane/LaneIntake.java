@@ -39,9 +39,9 @@ public final class LaneIntake implements BatchedOutput {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The longest stall for the number of pending messages. It grows from half of their limit on. */
-private static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-private final Lane lane;
+    private final Lane lane;
     private final ServerLog log;
     private final PerThreadSlots<BatchPool> batchPools;
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -131,12 +131,13 @@ private final Lane lane;
             batch.askToStall(STALL_NANOS);
         }
         long messages = waitingMessages.get() + messageBatch.count();
-if (messages > waitingMessagesMax / 2 && !message.hasReply()) { // its publisher would not learn of a rejection
-batch.askToStall(FULL_NANOS * Math.min(2 * messages - waitingMessagesMax, waitingMessagesMax) / Math.max(1, waitingMessagesMax));
-}
-boolean reject = !isAdmitted
-                || bytes + message.bodyLength() > waitingBytesMax
-                || messages >= waitingMessagesMax;
+        if (messages > waitingMessagesMax / 2 && !message.hasReply()) { // its publisher would not learn of a rejection
+            batch.askToStall(FULL_NANOS
+                    * Math.min(2 * messages - waitingMessagesMax, waitingMessagesMax)
+                    / Math.max(1, waitingMessagesMax));
+        }
+        boolean reject =
+                !isAdmitted || bytes + message.bodyLength() > waitingBytesMax || messages >= waitingMessagesMax;
         messageBatch.add(receiver, message, reject);
     }
 

@@ -125,6 +125,7 @@ final class MessageEffects {
     void mirrored(long sequence, IncomingMessage message) {
         NewMessage target = message.message();
         limits.stored(target);
+        ids.copied(message.headers(), sequence, target.timeNanos); // for the repeats after a failover to it
         age.stored(sequence, target.timeNanos, MessageTtl.of(message.headers()));
         republisher.stored(target, message.lastOfSubject());
         if (message.rollup() != IncomingMessage.Rollup.NONE) {

@@ -5,7 +5,6 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
-import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
@@ -24,16 +23,14 @@ public final class MigrationWriter {
     private final StreamContext context;
     private final WritableStore store;
     private final Intake ingest;
-    private final MessageIds ids;
     private final StreamCommit commit;
     private final UsageReport usage;
     private ByteArrayOutputStream parts = new ByteArrayOutputStream();
 
-    MigrationWriter(StreamContext context, Intake ingest, MessageIds ids, StreamCommit commit, UsageReport usage) {
+    MigrationWriter(StreamContext context, Intake ingest, StreamCommit commit, UsageReport usage) {
         this.context = context;
         this.store = context.store();
         this.ingest = ingest;
-        this.ids = ids;
         this.commit = commit;
         this.usage = usage;
     }
@@ -64,7 +61,6 @@ public final class MigrationWriter {
         NewMessage message = incoming.message();
         requireWithinMaxBytes(message);
         ingest.mirror(message.sequence, message.timeNanos, incoming);
-        ids.copied(incoming.headers(), message.sequence, message.timeNanos);
     }
 
     /** Evicting the oldest message would be wrong: the original may have made space by removing another one. */

@@ -316,7 +316,7 @@ public final class Stream {
             throw JetStreamError.STREAM_RESTORE.toException("stream is not being migrated");
         }
         if (migration == null) {
-            migration = new MigrationWriter(context, ingest, ids, commit, usage);
+            migration = new MigrationWriter(context, ingest, commit, usage);
         }
         return migration;
     }

@@ -142,7 +142,7 @@ public final class MessageIds {
         }
     }
 
-    /** Records the id of a migrated message, which may be older than the window. */
+    /** Records the id of a mirrored or migrated message, which may be older than the window. */
     public void copied(PublishHeaders headers, long sequence, long dateNanos) {
         stored(headers, sequence, dateNanos);
         expire(times.now());
