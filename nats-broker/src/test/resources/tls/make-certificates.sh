@@ -75,3 +75,8 @@ key peer-p521 EC ec_paramgen_curve:P-521
 for name in peer-ed25519 peer-p521; do
   openssl req -x509 -key $name-key.pem -out $name.pem -days $days -subj "/CN=$name" -addext 'subjectAltName=DNS:localhost,IP:127.0.0.1'
 done
+
+# For a change of the authority.
+authority next-peer-ca '/O=NATS broker tests/CN=Next peer CA'
+key next-peer EC ec_paramgen_curve:P-256
+certificate next-peer '/CN=localhost' next-peer-ca serverAuth,clientAuth 'DNS:localhost,IP:127.0.0.1'

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.lane;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,18 +61,19 @@ class LaneIntakeTest {
     }
 
     @Test
-void shouldStallAPublisherWithoutAcknowledgementsBeforeItsSmallMessagesAreRejected() {
-MessageSink sink = intake(100, 1 << 20).sinkOf(receiver);
+    void shouldStallAPublisherWithoutAcknowledgementsBeforeItsSmallMessagesAreRejected() {
+        MessageSink sink = intake(100, 1 << 20).sinkOf(receiver);
 
-IntStream.range(0, 50).forEach(i -> deliver(sink, "a", "", "", "x"));
-IntStream.range(0, 10).forEach(i -> deliver(sink, "a", "reply", "", "x"));
-assertThat(batch.takeStallNanos()).isZero();
+        IntStream.range(0, 50).forEach(i -> deliver(sink, "a", "", "", "x"));
+        IntStream.range(0, 10).forEach(i -> deliver(sink, "a", "reply", "", "x"));
+        assertThat(batch.takeStallNanos()).isZero();
 
-deliver(sink, "a", "", "", "x");
-assertThat(batch.takeStallNanos()).isPositive();
-}
+        deliver(sink, "a", "", "", "x");
+        assertThat(batch.takeStallNanos()).isPositive();
+    }
 
-@Test void shouldWaitForTheFlush() {
+    @Test
+    void shouldWaitForTheFlush() {
         // given
         LaneIntake intake = intake(1000, 1 << 20);
 

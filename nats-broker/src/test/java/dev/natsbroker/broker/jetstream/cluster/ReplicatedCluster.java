@@ -97,7 +97,15 @@ final class ReplicatedCluster implements AutoCloseable {
     }
 
     NatsBroker start(String name, String others) {
-        String text = """
+        return startWith(name, textOf(name, others));
+    }
+
+    void reload(String name, String others) {
+        server(name).reload(optionsOf(textOf(name, others)));
+    }
+
+    private String textOf(String name, String others) {
+        return """
                 server_name: %1$s
                 server_tags: ["is:%1$s"]
                 listen: "127.0.0.1:-1"
@@ -111,17 +119,20 @@ final class ReplicatedCluster implements AutoCloseable {
                 system_account: SYS
                 %3$s
                 """.formatted(name, storeOf(name), others);
-        return startWith(name, text);
+    }
+
+    private static BrokerOptions optionsOf(String text) {
+        return ConfigLoader.ofProcess(MappingCheck.NONE)
+                .loadText(text, BrokerOptions.defaults())
+                .options();
     }
 
     /** Starts a server with all of its configuration. */
     NatsBroker startWith(String name, String text) {
-        BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText(text, BrokerOptions.defaults())
-                .options();
+
         NatsBroker server = elections
                 .apply(NatsBroker.builder())
-                .options(options)
+                .options(optionsOf(text))
                 .disk(disk)
                 .clock(clocks.getOrDefault(name, BrokerClock.system()))
                 .log(new Lines(name))
