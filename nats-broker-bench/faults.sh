@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A cluster of real servers under load and faults; see docs/reliability.md. Needs Linux, root, iproute2 and nftables.
+# A cluster of real servers under load and faults; see docs/internals/reliability.md. Needs Linux, root, iproute2 and nftables.
 #   nats-broker-bench/faults.sh [--no-build] [--seed=N] [--seconds=300] [--servers=3|5] [--payload=BYTES] [--faults=NAME,NAME]
 # FAULTS_LAUNCHER names another launcher than that of this checkout.
 # Exits with 0 if all guarantees held, with 1 if not, with 2 for an invalid argument, and with 77 if this machine cannot run it.

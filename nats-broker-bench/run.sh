@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Benchmarks; docs/performance.md has their results. Builds what it needs, unless the first argument is --no-build.
+# Benchmarks; docs/reference/performance.md has their results. Builds what it needs, unless the first argument is --no-build.
 # PEER is the path of the executable to compare with, e.g. that of a nats-server.
 #   nats-broker-bench/run.sh steady PEER              latency and cost at fixed rates, with TLS and through restarts, compared with a nats-server
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       messages, requests and streams on our server, compared with another one

@@ -40,7 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("full")
 class GeneratedTextsTest {
 
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final Path METADATA =
             Path.of("src/main/resources/META-INF/additional-spring-configuration-metadata.json");
     private static final Pattern TABLE = Pattern.compile("(?m)(^<!-- rows of ([\\w.]+)#(\\w+) -->\n\n)(\\|.*\n)*");

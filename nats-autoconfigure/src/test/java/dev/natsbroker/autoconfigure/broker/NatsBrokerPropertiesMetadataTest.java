@@ -61,7 +61,7 @@ class NatsBrokerPropertiesMetadataTest {
 
     @Test
     void shouldNameThePropertiesInTheManual() throws Exception {
-        String page = Files.readString(Path.of("../docs/configuration.md"))
+        String page = Files.readString(Path.of("../docs/reference/configuration.md"))
                 + Files.readString(Path.of("../docs/embedding.md"));
         Set<String> names = properties().stream()
                 .map(property -> property.path("name").asString())

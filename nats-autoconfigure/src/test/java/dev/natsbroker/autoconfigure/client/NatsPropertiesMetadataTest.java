@@ -175,7 +175,7 @@ class NatsPropertiesMetadataTest {
     }
 
     private static Map<String, String> page() throws Exception {
-        String page = Files.readString(Path.of("../docs/client-properties.md"));
+        String page = Files.readString(Path.of("../docs/reference/client-properties.md"));
         return Pattern.compile("(?m)^\\| `(nats\\.[a-z.<>-]+)` \\| (?:`([^`]*)`)? *\\|")
                 .matcher(page)
                 .results()

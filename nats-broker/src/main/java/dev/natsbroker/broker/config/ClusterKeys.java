@@ -26,7 +26,7 @@ public final class ClusterKeys {
             .reloads()
             .reloadText("yes; [restart](#validating-and-reloading) with a JetStream cluster")
             .doc(
-                    "cluster name, without spaces; without a port, the name of a [fleet](clustering.md#fleets) of leaf nodes",
+                    "cluster name, without spaces; without a port, the name of a [fleet](../clustering.md#fleets) of leaf nodes",
                     "adopted from other servers");
     public static final Option<String> HOST = ListenerKeys.host(BLOCK, OptionType.STRING);
     public static final Option<Integer> PORT = ListenerKeys.port(BLOCK, HOST, "route port");
@@ -88,7 +88,7 @@ public final class ClusterKeys {
             .doc("pooled routes to each server, shared by the accounts; -1 for a single route");
     public static final Option<List<String>> ACCOUNTS = BLOCK.option(OptionType.STRINGS, List.of(), "accounts")
             .reloads("cluster accounts")
-            .doc("accounts with a [dedicated route](clustering.md#dedicated-routes); the same on all servers");
+            .doc("accounts with a [dedicated route](../clustering.md#dedicated-routes); the same on all servers");
     public static final Option<CompressionOptions> COMPRESSION = CompressionKeys.declare(
                     BLOCK, CompressionMode.ACCEPT, CompressionMode.S2_FAST)
             .reloads("cluster compression");

@@ -24,7 +24,7 @@ final class CompressionKeys {
                 OptionType.custom(Object.class, entry -> entry.valid(() -> read(entry, byDefault, enabled)));
         return block.option(type, CompressionOptions.of(byDefault), "compression")
                 .doc(
-                        "a [mode](clustering.md#compression), or `{ mode, rtt_thresholds }`",
+                        "a [mode](../clustering.md#compression), or `{ mode, rtt_thresholds }`",
                         "`" + byDefault.text() + "`");
     }
 

@@ -25,13 +25,13 @@ public final class EngineKeys {
             .doc("network transport: `auto`, `epoll` or `nio`");
     public static final Option<Boolean> STATUS_PAGE = ofMonitoring(
                     TOP.option(OptionType.BOOLEAN, true, "http_status_page"))
-            .doc("whether the [monitoring](monitoring.md) index page shows the live status");
+            .doc("whether the [monitoring](../monitoring.md) index page shows the live status");
     public static final Option<Boolean> JETSTREAM_METERS = ofMonitoring(
                     TOP.option(OptionType.BOOLEAN, true, "metrics.jetstream.enabled"))
             .doc("whether to enable JetStream metrics");
     public static final Option<Integer> METERED_STREAMS = ofMonitoring(TOP.number(100, "metrics.jetstream.max_streams"))
             .doc(
-                    "maximum streams, and accounts, with individual [metrics](monitoring.md#metrics); those with the most messages are chosen");
+                    "maximum streams, and accounts, with individual [metrics](../monitoring.md#metrics); those with the most messages are chosen");
     public static final Option<Integer> METERED_CONSUMERS = ofMonitoring(
                     TOP.number(500, "metrics.jetstream.max_consumers"))
             .doc("maximum consumers with individual metrics; those with the most pending messages are chosen");

@@ -38,14 +38,14 @@ public final class JetStreamKeys {
                     "extension_hint")
             .fixed("JetStreamExtHint")
             .doc(
-                    "`will_extend` or `no_extend`: whether a leaf node [joins its hub's JetStream cluster](clustering.md#extending-jetstream-to-leaf-nodes)",
+                    "`will_extend` or `no_extend`: whether a leaf node [joins its hub's JetStream cluster](../clustering.md#extending-jetstream-to-leaf-nodes)",
                     "");
     public static final Option<Map<String, String>> DEFAULT_DOMAINS = TOP.option(
                     OptionType.of(Map.class, PropertyForm.PLAIN, JetStreamKeys::defaultDomains),
                     Map.<String, String>of(),
                     "default_js_domain")
             .fixed("JsAccDefaultDomain")
-            .doc("map from account to its [default domain](clustering.md#jetstream-domains)");
+            .doc("map from account to its [default domain](../clustering.md#jetstream-domains)");
     public static final Option<@Nullable Path> STORE_DIR = BLOCK.optional(
                     OptionType.PATH, "store_dir", "store", "storedir")
             .readBy(JetStreamKeys::storeDirectory)
@@ -65,7 +65,7 @@ public final class JetStreamKeys {
             .reloadText("grow")
             .doc(
                     "maximum bytes of memory streams; 0 for none",
-                    "what the Java heap can hold, see [memory](operations.md#memory)");
+                    "what the Java heap can hold, see [memory](../operations.md#memory)");
     public static final Option<Long> MAX_FILE = BLOCK.option(
                     space("max_file_store"), JetStreamOptions.AUTOMATIC, "max_file_store", "max_file")
             .reloadsSilently()
@@ -112,12 +112,12 @@ public final class JetStreamKeys {
             .range(JetStreamKeys::problemOfElectionTimeout)
             .fixed("JetStreamElectionTimeout")
             .doc(
-                    "how long replicas [wait for a silent leader](replication.md#election-timeout), 1 to 30 s; no effect on a single server");
+                    "how long replicas [wait for a silent leader](../replication.md#election-timeout), 1 to 30 s; no effect on a single server");
 
     public static final Option<Boolean> RETURN_LEADERS = BLOCK.option(OptionType.BOOLEAN, true, "return_leaders")
             .reloads()
             .doc(
-                    "whether [leaders return](replication.md#leaders-return) to a server after its restart; no effect on a single server");
+                    "whether [leaders return](../replication.md#leaders-return) to a server after its restart; no effect on a single server");
 
     public static final Option<Integer> LANES = BLOCK.number(0, "lanes")
             .withoutKey()
@@ -127,7 +127,7 @@ public final class JetStreamKeys {
                     "none, or one for each event loop in a JetStream cluster");
     public static final Option<@Nullable String> KEY = BLOCK.optional(OptionType.STRING, "key", "ek", "encryption_key")
             .fixedSecret("JetStreamKey")
-            .doc("secret for [encryption at rest](encryption.md)");
+            .doc("secret for [encryption at rest](../encryption.md)");
     public static final Option<@Nullable String> PREVIOUS_KEY = BLOCK.optional(
                     OptionType.STRING, "prev_key", "prev_ek", "prev_encryption_key")
             .fixedSecret("JetStreamOldKey")

@@ -86,7 +86,7 @@ public final class MqttKeys {
             .range(OptionRange.limit())
             .reloads()
             .doc(
-                    "maximum messages that [wait for one session](mqtt.md#queues) or shared subscription, beyond which the oldest are dropped; -1 for no limit");
+                    "maximum messages that [wait for one session](../mqtt.md#queues) or shared subscription, beyond which the oldest are dropped; -1 for no limit");
     public static final Option<Long> MAX_QUEUED_BYTES = BLOCK.option(OptionType.STORAGE, 1L << 30, "max_queued_bytes")
             .range(OptionRange.limit())
             .reloads()
@@ -98,7 +98,7 @@ public final class MqttKeys {
     public static final Option<Long> MAX_SESSIONS = BLOCK.option(OptionType.LONG, 1_000_000L, "max_sessions")
             .range(OptionRange.limit())
             .reloads()
-            .doc("maximum [persistent sessions](mqtt.md#limits-of-an-account) of each account; -1 for no limit");
+            .doc("maximum [persistent sessions](../mqtt.md#limits-of-an-account) of each account; -1 for no limit");
     public static final Option<Long> MAX_SESSION_FILTERS = BLOCK.option(
                     OptionType.LONG, 10_000_000L, "max_session_filters")
             .range(OptionRange.limit())

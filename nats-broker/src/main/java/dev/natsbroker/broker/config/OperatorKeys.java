@@ -44,7 +44,7 @@ public final class OperatorKeys {
                     "root_operator",
                     "root_operators")
             .fixed("TrustedOperators")
-            .doc("operator JWTs, or the paths of their files; see [operator mode](security.md#operator-mode)");
+            .doc("operator JWTs, or the paths of their files; see [operator mode](../security.md#operator-mode)");
     public static final Option<List<String>> TRUSTED_KEYS = TOP.option(
                     OptionType.parsed(List.class, OperatorKeys::trustedKeys),
                     List.<String>of(),

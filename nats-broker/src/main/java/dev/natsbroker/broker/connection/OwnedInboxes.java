@@ -9,7 +9,7 @@ import java.util.Base64;
 
 /**
  * The inboxes of producers that one connection has proved to be its own. Whoever sees a stamp can copy it, but cannot tell the secret from the
- * inbox. See docs/producers.md. Immutable.
+ * inbox. See docs/internals/producers.md. Immutable.
  *
  * <pre>
  *   proof   SUB ….$PROOF&lt;secret&gt;

@@ -201,7 +201,7 @@ class AcceptedKeysTest {
 
     @Test
     void shouldListEachKeyWithoutEffectInTheManual() throws IOException {
-        String page = Files.readString(Path.of("../docs/configuration.md"));
+        String page = Files.readString(Path.of("../docs/reference/configuration.md"));
         String section = page.substring(page.indexOf("### Accepted without effect"));
 
         assertThat(samples())

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keeps {@code docs/configuration.md} true; the module with the properties checks their names. */
+/** Keeps {@code docs/reference/configuration.md} true; the module with the properties checks their names. */
 @Tag("full")
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final Pattern KEY = Pattern.compile("`([a-z][a-z0-9_.]*)`");
 
     @Test

@@ -93,7 +93,7 @@ class DocumentationTest {
     /** An id may have dots, so these are not bound as a map. Another test holds the page of properties to the code. */
     private static void requireKnownListenerKeys(ConfigurationPropertySource source) throws IOException {
         List<String> keys = Pattern.compile(Pattern.quote(LISTENERS + ".<id>") + "(\\.[a-z.-]+)")
-                .matcher(Files.readString(Path.of("../docs/client-properties.md")))
+                .matcher(Files.readString(Path.of("../docs/reference/client-properties.md")))
                 .results()
                 .map(found -> found.group(1))
                 .toList();

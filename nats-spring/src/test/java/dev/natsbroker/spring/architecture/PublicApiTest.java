@@ -28,7 +28,7 @@ class PublicApiTest {
     private static final String OR_INTERNAL =
             "; if no application has a reason to name it, make it package-private, or give it @API(status = API.Status.INTERNAL) and @hidden";
 
-    private static final Path PAGE = Path.of("../docs/starter-api.md");
+    private static final Path PAGE = Path.of("../docs/reference/starter-api.md");
     private static final List<Path> SOURCES = SpringModules.sources("src/main/java");
     private static final List<PublicType> TYPES = PublicType.in(SOURCES);
     private static final List<PublicType> API =

@@ -50,10 +50,10 @@ public final class AccountKeys {
             .doc("see [JetStream for accounts](#jetstream-for-accounts)", "off");
     private static final Option<@Nullable TraceOptions> TRACING = BLOCK.optional(
                     OptionType.custom(Object.class, TraceReader::read), "msg_trace", "trace_dest")
-            .doc("a subject or `{ dest, sampling }` for [traces](tracing.md)");
+            .doc("a subject or `{ dest, sampling }` for [traces](../tracing.md)");
     private static final Option<List<String>> VERIFIED_SENDER = BLOCK.option(
                     OptionType.STRINGS.inFile(AccountKeys::filters), List.of(), "verified_sender")
-            .doc("subjects on which the server [names the publisher](verified-sender.md)");
+            .doc("subjects on which the server [names the publisher](../verified-sender.md)");
     public static final Declaration<?> NKEY =
             BLOCK.shorthand(AccountKeys::nkey, "nkey").doc("[without effect](#accepted-without-effect)");
 

@@ -57,7 +57,7 @@ final class ExportKeys {
             .doc(
                     "`{ sampling: 10%, subject }`, or just a subject to sample all requests: publishes latency metrics there. `sampling: headers` measures traced requests");
     private static final Option<Boolean> ALLOW_TRACE =
-            BLOCK.flag("allow_trace").doc("whether [traces](tracing.md) of requests continue in this account");
+            BLOCK.flag("allow_trace").doc("whether [traces](../tracing.md) of requests continue in this account");
 
     private ExportKeys() {}
 

@@ -35,7 +35,7 @@ final class ImportKeys {
     private static final Option<Boolean> SHARE =
             BLOCK.flag("share").doc("whether to also share the requester's name, address and user with the service");
     private static final Option<Boolean> ALLOW_TRACE = BLOCK.flag("allow_trace")
-            .doc("whether [traces](tracing.md) of the stream's messages continue in this account");
+            .doc("whether [traces](../tracing.md) of the stream's messages continue in this account");
 
     private ImportKeys() {}
 

@@ -27,7 +27,7 @@ final class RateKeys {
     private static Option<Long> rate(OptionBlock block, String key, String unit) {
         return block.option(OptionType.LONG, PublishRate.UNLIMITED, key)
                 .range((name, rate) -> PublishRate.problemOf(key, rate))
-                .doc(unit + " that all its connections may [publish per second](rate-limits.md); -1 for no limit");
+                .doc(unit + " that all its connections may [publish per second](../rate-limits.md); -1 for no limit");
     }
 
     PublishRate get(OptionValues values) {

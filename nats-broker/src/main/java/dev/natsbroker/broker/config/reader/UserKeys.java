@@ -46,7 +46,7 @@ final class UserKeys {
                     "clients")
             .doc("some of `STANDARD`, `WEBSOCKET`, `LEAFNODE`, `LEAFNODE_WS`, `MQTT`, `MQTT_WS`, `IN_PROCESS`", "all");
     private static final Option<PublishRate> RATE = BLOCK.option(RateKeys.TYPE, PublishRate.NONE, "limits")
-            .doc("[`{ msgs_per_second, bytes_per_second }`](rate-limits.md)", "no limit");
+            .doc("[`{ msgs_per_second, bytes_per_second }`](../rate-limits.md)", "no limit");
     private static final Option<Boolean> PROXY_REQUIRED =
             BLOCK.flag("proxy_required").doc("whether the user must connect through a trusted proxy");
 

@@ -18,7 +18,7 @@ import dev.natsbroker.broker.jetstream.stream.message.Stamp;
 import dev.natsbroker.broker.subject.Subjects;
 
 /**
- * Stores each number of a producer at most once, and in order. The rules are in docs/producers.md. Owned by the lane; nothing is allocated for
+ * Stores each number of a producer at most once, and in order. The rules are in docs/internals/producers.md. Owned by the lane; nothing is allocated for
  * a message that is stored in its turn.
  */
 final class StampedIngest {

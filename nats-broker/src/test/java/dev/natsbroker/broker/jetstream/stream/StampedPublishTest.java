@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of docs/producers.md. */
+/** The rules of docs/internals/producers.md. */
 class StampedPublishTest {
     private static final String GAP = "\"code\":409,\"err_code\":11001";
     private static final String PASSED = "\"code\":409,\"err_code\":11002";

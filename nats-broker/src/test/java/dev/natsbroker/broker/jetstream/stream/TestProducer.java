@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Writes the reply subjects of a producer, as docs/producers.md describes them. */
+/** Writes the reply subjects of a producer, as docs/internals/producers.md describes them. */
 public final class TestProducer {
     public static final int OPEN = 1;
     public static final int REPEAT = 2;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Each normative statement of the two standards has a test, or a reason in {@code docs/mqtt-conformance.md}. */
+/** Each normative statement of the two standards has a test, or a reason in {@code docs/internals/mqtt-conformance.md}. */
 class StatementCoverageTest {
 
     private static final String OF_VERSION_3 = """
@@ -31,7 +31,7 @@ class StatementCoverageTest {
             4.7.2-1 4.7.3-1..4 4.8.2-1..6 4.9.0-1..3 4.12.0-1..7 4.12.1-1..2 4.13.1-1 4.13.2-1 6.0.0-1..4
             """;
     private static final Pattern RANGE = Pattern.compile("(\\d+\\.\\d+\\.\\d+-)(\\d+)(?:\\.\\.(\\d+))?");
-    private static final Path PAGE = Path.of("../docs/mqtt-conformance.md");
+    private static final Path PAGE = Path.of("../docs/internals/mqtt-conformance.md");
 
     @Test
     void shouldAccountForEachStatementOfVersion3() throws IOException {

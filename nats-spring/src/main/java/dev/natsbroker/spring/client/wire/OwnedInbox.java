@@ -7,7 +7,7 @@ import java.util.Base64;
 import java.util.UUID;
 
 /**
- * An inbox that no other connection can name with a stamp, so that nobody publishes in a producer's place. See docs/producers.md.
+ * An inbox that no other connection can name with a stamp, so that nobody publishes in a producer's place. See docs/internals/producers.md.
  *
  * @param proof the subject to subscribe to, on each connection and before the first publish
  */

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Errors: {@link dev.natsbroker.broker.jetstream.store.StoreFullException} if there is no space for an append (nothing is logged then);
  * {@link StoreFailedException} from every change after a write or a sync has failed for another reason. Damaged records are skipped and
- * reported by {@link #damage}. The format is in docs/store-format.md.
+ * reported by {@link #damage}. The format is in docs/internals/store-format.md.
  */
 public final class FileStreamStore implements StreamStore {
     /** Less takes only a few reads. */

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * The last token of a reply subject by which a producer numbers its messages. Its fields are big-endian, in the digits of base64url. See
- * docs/producers.md. Reused; owned by the lane.
+ * docs/internals/producers.md. Reused; owned by the lane.
  *
  * <pre>
  *   0      4      12       20       23      24        25    33

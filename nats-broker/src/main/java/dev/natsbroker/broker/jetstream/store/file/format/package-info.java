@@ -1,4 +1,4 @@
-/** The names and byte layouts of a stream's files and records, as docs/store-format.md describes them. */
+/** The names and byte layouts of a stream's files and records, as docs/internals/store-format.md describes them. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.store.file.format;
