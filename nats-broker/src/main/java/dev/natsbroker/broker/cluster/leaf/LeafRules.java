@@ -37,6 +37,7 @@ record LeafRules(
         Permissions shared,
         Account account,
         boolean isHub) {
+    private static final byte[] API_REQUEST = "$JS.API.INFO".getBytes(UTF_8);
     private static final Permissions WITHOUT_REPLICAS = compile(SubjectRules.allowAll(), List.of("$NRG.>"));
 
     /** The rules of the side that has accepted the connection, and got {@code connect}. */
@@ -97,7 +98,7 @@ record LeafRules(
 
     /** Whether both sides have the same JetStream. */
     boolean sharesJetStream() {
-        return !shared.hasSubscribeDeny();
+        return isShared(API_REQUEST, 0, API_REQUEST.length);
     }
 
     private boolean isShared(byte[] b, int off, int len) {
