@@ -286,6 +286,7 @@
               <includes>
                 <include>dev/natsbroker/spring/BrokerFixture.class</include>
                 <include>dev/natsbroker/spring/BrokerFixture$*.class</include>
+                <include>dev/natsbroker/spring/LogCapture.class</include>
                 <include>dev/natsbroker/spring/ManualScheduler*.class</include>
                 <include>dev/natsbroker/spring/RefusedPublishContract*.class</include>
                 <include>dev/natsbroker/spring/ReservedPort.class</include>
