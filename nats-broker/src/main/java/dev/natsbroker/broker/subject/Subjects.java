@@ -132,7 +132,8 @@ public final class Subjects {
     /**
      * Whether a message published to {@code subject} reaches a subscription to {@code filter}. Wildcard tokens of the
      * published subject are ordinary tokens: {@code foo.*} reaches {@code foo.*} and {@code >} but not {@code foo.bar}.
-     * A subject with an empty token reaches nothing. The filter must be valid.
+     * A subject with an empty token reaches nothing. A {@code >} before the filter's end is an ordinary token too, because gets and purges
+     * name stored subjects as filters.
      */
     public static boolean matches(
             byte[] filter, int filterOff, int filterLen, byte[] subject, int subjectOff, int subjectLen) {
@@ -142,7 +143,7 @@ public final class Subjects {
         int s = subjectOff;
         while (true) {
             int filterStop = tokenEnd(filter, f, filterEnd);
-            if (isRest(filter, f, filterStop)) {
+            if (isRest(filter, f, filterStop) && filterStop == filterEnd) {
                 return hasNoEmptyToken(subject, s, end);
             }
             int stop = tokenEnd(subject, s, end);
@@ -167,7 +168,7 @@ public final class Subjects {
         return matches(bytes(filter), bytes(subject));
     }
 
-    /** Whether {@code wide} matches every subject that {@code narrow} matches. Both must be valid. */
+    /** Whether {@code wide} matches every subject that {@code narrow} matches. The latter must be valid. */
     public static boolean covers(byte[] wide, int wideOff, int wideLen, byte[] narrow, int narrowOff, int narrowLen) {
         int wideEnd = wideOff + wideLen;
         int narrowEnd = narrowOff + narrowLen;
@@ -176,7 +177,7 @@ public final class Subjects {
         while (true) {
             int wideStop = tokenEnd(wide, w, wideEnd);
             int narrowStop = tokenEnd(narrow, n, narrowEnd);
-            if (isRest(wide, w, wideStop)) {
+            if (isRest(wide, w, wideStop) && wideStop == wideEnd) {
                 return true;
             }
             if (isRest(narrow, n, narrowStop)) {

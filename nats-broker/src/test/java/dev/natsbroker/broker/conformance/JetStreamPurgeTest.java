@@ -63,6 +63,23 @@ class JetStreamPurgeTest extends JetStreamConformance {
         assertThat(info.path("num_pending").asInt()).isEqualTo(left);
     }
 
+    @Test
+    void shouldTakeAFullWildcardBeforeOtherTokensLiterally() {
+        // given
+        js.stream("INNER", "'allow_rollup_hdrs':true");
+        js.consumer("INNER", "C", "'filter_subject':'INNER.a'");
+        js.publish("INNER.a", "kept");
+        js.publish("INNER.>.b", "purged");
+
+        // when
+        js.publish("INNER.>.b", "summary", "Nats-Rollup: sub");
+        String found = js.api("STREAM.MSG.GET.INNER", "{'next_by_subj':'INNER.>.b'}");
+
+        // then
+        assertThat(found).contains("\"seq\":3");
+        assertThat(js.info("INNER", "C").path("num_pending").asInt()).isOne();
+    }
+
     private static String pair(JsonNode sequences) {
         return sequences.path("consumer_seq").asLong() + "/"
                 + sequences.path("stream_seq").asLong();

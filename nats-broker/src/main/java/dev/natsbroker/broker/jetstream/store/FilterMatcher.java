@@ -17,19 +17,8 @@ final class FilterMatcher {
     /** The number of filters in the index. */
     private int indexed;
 
-    /** A bit for each of few filters, so that a get allocates no second list. */
-    private int valid;
-
     FilterMatcher(List<byte[]> filters) {
         this.filters = filters;
-        for (int i = 0; i < Math.min(filters.size(), FEW); i++) {
-            valid |= isValid(filters.get(i)) ? 1 << i : 0;
-        }
-    }
-
-    /** An invalid filter matches nothing. */
-    private static boolean isValid(byte[] filter) {
-        return Subjects.isValid(filter, 0, filter.length);
     }
 
     /** Continues building the index, which takes a while for many filters; see {@link IncrementalTask#step}. */
@@ -41,7 +30,7 @@ final class FilterMatcher {
         int left = work;
         while (left > 0 && indexed < filters.size()) {
             byte[] filter = filters.get(indexed++);
-            if (isValid(filter)) {
+            if (Subjects.isValid(filter, 0, filter.length)) { // an invalid filter matches nothing
                 made.insert(filter, null, true);
             }
             left -= INSERT_COST;
@@ -62,7 +51,7 @@ final class FilterMatcher {
         }
         for (int i = 0; i < filters.size(); i++) {
             byte[] filter = filters.get(i);
-            if ((valid & 1 << i) != 0 && Subjects.matches(filter, 0, filter.length, subject, offset, length)) {
+            if (Subjects.matches(filter, 0, filter.length, subject, offset, length)) {
                 return true;
             }
         }
