@@ -3,7 +3,6 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.autoconfigure.binding.UnreadProperties;
 import dev.natsbroker.spring.NatsScheduler;
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.core.ConnectionProxy;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -13,7 +12,6 @@ import io.nats.client.Connection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -56,12 +54,6 @@ import org.springframework.core.env.Environment;
     NatsListenersConfiguration.class
 })
 public final class NatsAutoConfiguration {
-
-    /** As a post-processor, it runs before any bean can fail on a missing method. */
-    @Bean
-    static BeanFactoryPostProcessor natsClientLibraryCheck() {
-        return beans -> ClientLibrary.requireSupported();
-    }
 
     @Bean
     static UnreadProperties natsUnreadProperties(ConfigurableApplicationContext context) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.ConsumerDeclaration;
@@ -70,6 +71,7 @@ final class TopologyMapping {
     }
 
     private static StreamConfiguration stream(String name, StreamProperties properties) {
+        ClientLibrary.requireSupported();
         StreamConfiguration.Builder stream = StreamConfiguration.builder()
                 .name(name)
                 .subjects(properties.getSubjects().isEmpty() ? List.of(name) : properties.getSubjects())

@@ -56,6 +56,15 @@ public final class ClientLibrary {
         requireSupported(() -> StreamConfiguration.builder().allowBatched(false));
     }
 
+    /** For an application that may never need what is missing. */
+    public static void warnIfUnsupported() {
+        try {
+            requireSupported();
+        } catch (IllegalStateException e) {
+            log.warn("{}", e.getMessage());
+        }
+    }
+
     static void requireSupported(Runnable newestCall) {
         try {
             newestCall.run();

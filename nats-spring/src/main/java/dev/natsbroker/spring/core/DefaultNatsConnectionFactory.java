@@ -87,7 +87,7 @@ public final class DefaultNatsConnectionFactory
      */
     public DefaultNatsConnectionFactory(
             String name, Supplier<Options> options, ConnectionSettings settings, JetStreamOptions jetStreamOptions) {
-        ClientLibrary.requireSupported();
+        ClientLibrary.warnIfUnsupported();
         this.name = name;
         this.jetStreamOptions = jetStreamOptions;
         this.settings = settings;
