@@ -1,0 +1,40 @@
+# Not yet run on GitHub: only actionlint has checked this file. It runs each night, and for each pull request.
+name: All checks
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container: # the checks install packages of Debian, and make namespaces
+      image: debian:12
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git maven openjdk-17-jdk-headless procps python3 unzip xz-utils
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # some checks build the last release
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25 # the scripts find Debian's 17 beside it
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v3
+      # Only a check that has passed here, and as a whole, gets back into .ci/passed. So the last command fails if one was skipped.
+      - run: |
+          export HOME=/root LC_ALL=C.UTF-8
+          chown -R root: .
+          : >.ci/passed
+          .ci/run --all
+          .ci/run --is-releasable
