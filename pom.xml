@@ -922,7 +922,7 @@
                       <regexMessage>A release names where its source can be had: -Drelease.scm=https://host/project</regexMessage>
                     </requireProperty>
                     <requireReleaseVersion>
-                      <message>A release has no SNAPSHOT version: make it with .ci/release, which sets the version</message>
+                      <message>A release has no SNAPSHOT version: tag it with .ci/tag-release, which sets the version</message>
                     </requireReleaseVersion>
                   </rules>
                 </configuration>

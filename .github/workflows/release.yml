@@ -9,9 +9,8 @@ permissions:
   contents: read
 
 jobs:
-  release:
+  build:
     runs-on: ubuntu-24.04
-    environment: release
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
@@ -25,12 +24,41 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
-      - run: .ci/release-on-runner "$GITHUB_REF_NAME" target/release
+      - run: |
+          sudo chown -R root: .
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "RELEASE_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" CI=true \
+            .ci/release "$GITHUB_REF_NAME" target/unsigned
+      - uses: actions/upload-artifact@v7
+        with:
+          name: unsigned
+          path: target/unsigned
+          compression-level: 0
+          if-no-files-found: error
+
+  # On another machine, where nothing that Maven or npm has fetched runs.
+  sign:
+    needs: build
+    runs-on: ubuntu-24.04
+    environment: release
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          name: unsigned
+          path: target/unsigned
+      - run: |
+          mkdir -m 700 "$GNUPGHOME"
+          trap 'gpgconf --kill all; rm -rf "$GNUPGHOME"' EXIT
+          gpg -q --batch --import <<<"$RELEASE_SECRET_KEY"
+          .ci/sign-release target/unsigned target/release
         env:
-          RELEASE_URL: ${{ github.server_url }}/${{ github.repository }}
+          GNUPGHOME: ${{ runner.temp }}/keys
           RELEASE_KEY: ${{ vars.RELEASE_KEY }}
           RELEASE_SECRET_KEY: ${{ secrets.RELEASE_SECRET_KEY }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: nats-broker-${{ github.ref_name }}
           path: target/release

@@ -1,6 +1,6 @@
 """Collects the files for Maven Central, and checks a bundle against https://central.sonatype.org/publish/requirements/.
 
-Usage, in a checkout: central.py modules | collect FOLDER | check BUNDLE KEYRING
+Usage, in a checkout: central.py modules | collect FOLDER | check BUNDLE [KEYRING]     without a keyring, it asks for no signatures
 """
 import hashlib
 import json
@@ -18,7 +18,7 @@ POM = {"": "http://maven.apache.org/POM/4.0.0"}
 REQUIRED = "name description url licenses/license/name licenses/license/url developers/developer/name scm/url scm/connection".split()
 JARS = (".jar", "-sources.jar", "-javadoc.jar")
 COMPONENTS = "-cyclonedx.json"
-CHECKSUMS = ("md5", "sha1", "sha256", "sha512")
+CHECKSUMS = ("md5", "sha1")  # Central requires only these
 MAX_BYTES = 10**9
 
 
@@ -86,7 +86,7 @@ def faults_of_file(file, keyring):
         checksum = Path(f"{file}.{algorithm}")
         if not checksum.exists() or checksum.read_text() != hashlib.new(algorithm, file.read_bytes()).hexdigest():
             yield f"has no matching .{algorithm}"
-    if subprocess.run(["gpgv", "--keyring", keyring, f"{file}.asc", file], capture_output=True).returncode != 0:
+    if keyring and subprocess.run(["gpgv", "--keyring", keyring, f"{file}.asc", file], capture_output=True).returncode != 0:
         yield "has no valid signature"
 
 
@@ -106,7 +106,7 @@ def faults_of_folder(folder, keyring):
     yield from (f"{file.name} is not to be published" for file in sorted(unexpected))
 
 
-def check(bundle, keyring):
+def check(bundle, keyring=None):
     with tempfile.TemporaryDirectory() as folder:
         zipfile.ZipFile(bundle).extractall(folder)
         faults = list(faults_of_folder(Path(folder), keyring))

@@ -3,7 +3,8 @@
 The parts are read from the finished file, because Maven knows nothing of npm, the runtime or Debian. CycloneDX's plugin supplies what the POMs
 say about each jar. A jar that it does not know, or a part without a licence, is an error.
 
-Usage, in a built checkout: contents.py VERSION FILE...
+Usage: contents.py describe VERSION FILE...     in a built checkout
+       contents.py rehash FILE                  after signatures were added to it
 """
 import email
 import functools
@@ -136,18 +137,32 @@ def legal_texts(files):
         yield "\n".join(["", *paths, "", text])
 
 
+def write_list(file, whole, parts):
+    whole = {**whole, "hashes": hashes(file.read_bytes())}
+    serial = uuid.uuid5(uuid.NAMESPACE_OID, whole["hashes"][0]["content"]).urn
+    listed = dict(bomFormat="CycloneDX", specVersion="1.6", serialNumber=serial, version=1, metadata={"component": whole}, components=parts)
+    Path(f"{file}.cdx.json").write_text(json.dumps(listed, indent=2) + "\n")
+
+
 def describe(file, version):
     files = unpack(file)
     kind = "container" if "etc/os-release" in files else "file"
-    whole = component(kind, file.name, version, hashes=hashes(file.read_bytes()), licenses=[{"license": {"id": "Apache-2.0"}}])
+    whole = component(kind, file.name, version, licenses=[{"license": {"id": "Apache-2.0"}}])
     parts = [*libraries(files), *runtimes(files), *debian_packages(files)]
-    serial = uuid.uuid5(uuid.NAMESPACE_OID, whole["hashes"][0]["content"]).urn
-    listed = dict(bomFormat="CycloneDX", specVersion="1.6", serialNumber=serial, version=1, metadata={"component": whole}, components=parts)
     summary = [f"{each['name']} {each['version']}: {'; '.join(licences_of(each))}" for each in [whole, *parts]]
-    Path(f"{file}.cdx.json").write_text(json.dumps(listed, indent=2) + "\n")
+    write_list(file, whole, parts)
     Path(f"{file}.licenses.txt").write_text("\n".join([*summary, *legal_texts(files)]), encoding="utf-8")
 
 
+def describe_all(version, *files):
+    for file in files:
+        describe(Path(file), version)
+
+
+def rehash(file):
+    listed = json.loads(Path(f"{file}.cdx.json").read_bytes())
+    write_list(Path(file), listed["metadata"]["component"], listed["components"])
+
+
 if __name__ == "__main__":
-    for argument in sys.argv[2:]:
-        describe(Path(argument), sys.argv[1])
+    {"describe": describe_all, "rehash": rehash}[sys.argv[1]](*sys.argv[2:])

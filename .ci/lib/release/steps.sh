@@ -10,17 +10,6 @@ require() {
   provide "$@" || fail "needs ${missing[*]}: install that, or run as root with CI=true"
 }
 
-sign() {
-  gpg --batch --local-user "$RELEASE_KEY" --digest-algo SHA512 --armor --detach-sign "$1"
-}
-
-check_key() {
-  require gpg=gnupg gpgv
-  [[ ${RELEASE_KEY:-} =~ ^[[:xdigit:]]{40}$ ]] || fail "RELEASE_KEY is no fingerprint: set it to the 40 digits that gpg --list-secret-keys prints"
-  sign - </dev/null >/dev/null || fail "gpg cannot sign with $RELEASE_KEY: import that secret key, or set GNUPGHOME to where it is"
-  gpg --batch --export "$RELEASE_KEY" >"$work/key.gpg"
-}
-
 # Sets jdk25 and processors.
 check_machine() {
   [[ $(uname -sm) == 'Linux x86_64' && $(id -u) -eq 0 ]] || fail "the images need root, on Debian or Ubuntu for x86-64"
@@ -47,7 +36,6 @@ package_chart() {
 
 build_modules() {
   local modules
-  git ls-files -z '*pom.xml' | xargs -0 sed -i "s,<version>$version-SNAPSHOT<,<version>$version<,"
   modules=$(python3 "$tools/central.py" modules)
   maven "$jdk17" -Prelease -DskipTests -Dexecutable.phase=none "-Drelease.scm=$RELEASE_URL" -pl "$modules,nats-broker-app" -am package \
     -DadditionalJOption=-J-XX:TieredStopAtLevel=1 # Javadoc ends before the optimizing compiler pays off
@@ -63,11 +51,9 @@ make_jars() {
 }
 
 make_bundle() {
-  local file bundle=$out/nats-broker-$version-central.zip
-  shopt -s globstar
-  for file in "$work"/central/**/*.{pom,jar,json}; do sign "$file"; done
+  local bundle=$out/nats-broker-$version-central.zip
   (cd "$work/central" && zip -q -r -D -X "$bundle" .)
-  python3 "$tools/central.py" check "$bundle" "$work/key.gpg"
+  python3 "$tools/central.py" check "$bundle"
 }
 
 make_archives() {
@@ -89,7 +75,7 @@ make_image() {
   fi
   mkdir -p "$work/build-$1/nats-server"
   tar -xzf "$built/nats-server-$version-linux-$platform.tar.gz" -C "$work/build-$1/nats-server" --strip-components=1
-  "$tools/isolated" "$tools/build-image" "$1" "$work/debian-$1" "$out/$image:docker.io/library/nats-broker:$version" "${options[@]}" \
+  "$tools/isolated" "$tools/build-image" "$1" "$work/debian-$1" "$out/$image:docker.io/library/nats-broker:$version-$1" "${options[@]}" \
     --build-context "build=$work/build-$1" --label=org.opencontainers.image.{"version=$version","revision=$commit","source=$RELEASE_URL"}
 }
 
@@ -106,27 +92,21 @@ Images: ${processors[*]}
 TEXT
 }
 
-sign_folder() {
-  local file
-  cd "$out" || exit
-  sha256sum -- * >"$work/SHA256SUMS"
-  mv "$work/SHA256SUMS" .
-  for file in *; do
-    sign "$file"
-    gpgv --keyring "$work/key.gpg" "$file.asc" "$file"
-  done
+write_checksums() {
+  (cd "$out" && sha256sum -- *) >"$work/SHA256SUMS"
+  mv "$work/SHA256SUMS" "$out"
 }
 
 make_release() {
   local processor
-  check_key
   check_machine
   step "packaging the chart" package_chart
   make_jars "$work/central"
   step "making the bundle for Maven Central" make_bundle
   step "making the archives" make_archives
   for processor in "${processors[@]}"; do step "making the image for $processor" make_image "$processor"; done
-  step "listing components and licences" python3 "$tools/contents.py" "$version" "$out"/*
+  step "listing components and licences" python3 "$tools/contents.py" describe "$version" "$out"/*
+  step "joining the images" python3 "$tools/index.py" "$version" "$out/nats-broker-$version-images.tar" "$out/nats-broker-$version"-image-*.tar
   describe_build
-  step "signing" sign_folder
+  write_checksums
 }

@@ -1,15 +1,22 @@
 package dev.natsbroker.broker.jetstream.peer;
 
+import java.util.List;
+
 /**
  * A release of this product, and the rule for mixed clusters: the previous release is supported, the one before it works with a warning, and
  * any older one is refused.
  *
- * @param number counts the releases: 5 for 0.5.0 and its patch releases
+ * @param number counts the minor and major releases: 5 for 0.5.0, its pre-releases and its patch releases
  */
 public record ReleaseNumber(int number) {
 
-    /** The release of this server. Raising it moves the rule. */
-    public static final ReleaseNumber OWN = new ReleaseNumber(7);
+    /** Written by {@code .ci/set-version} and {@code .ci/record-release}. One more moves the rule. */
+    private static final List<String> SERIES = List.of("""
+            0.1 0.2 0.3 0.4 0.5 0.6 0.7
+            """.strip().split(" "));
+
+    /** The release of this server. */
+    public static final ReleaseNumber OWN = new ReleaseNumber(SERIES.size());
 
     /** The release of a server that reports none, as those up to 0.4.0 do. */
     public static ReleaseNumber of(ServerProfile profile) {
@@ -39,6 +46,6 @@ public record ReleaseNumber(int number) {
 
     @Override
     public String toString() {
-        return "0." + number;
+        return number >= 1 && number <= SERIES.size() ? SERIES.get(number - 1) : "number " + number;
     }
 }

@@ -14,8 +14,14 @@ class ReleaseNumberTest {
     @Test
     void shouldBeThatOfTheProduct() {
         assertThat(BrokerVersion.product())
-                .as("a new version needs its number in ReleaseNumber.OWN")
+                .as("the version is changed with .ci/set-version")
                 .startsWith("natsbroker " + ReleaseNumber.OWN + '.');
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,0.2", "6,0.6", "999,number 999", "-1,number -1"})
+    void shouldNameOnlyTheReleasesThatItKnows(int number, String name) {
+        assertThat(new ReleaseNumber(number)).hasToString(name);
     }
 
     @Test
