@@ -25,7 +25,7 @@ class LinksTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```$");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
-    private static final Pattern REFERENCE = Pattern.compile("docs/[a-z-]+\\.md(?:#[\\w-]+)?");
+    private static final Pattern REFERENCE = Pattern.compile("docs/[a-z/-]+\\.md(?:#[\\w-]+)?");
 
     @Test
     void shouldResolveEachRelativeLink() throws IOException {
@@ -65,7 +65,7 @@ class LinksTest {
         assertThat(files(".+\\.md"))
                 .filteredOn(page -> page.startsWith(ROOT.resolve("docs")) && !page.equals(index))
                 .isNotEmpty()
-                .allSatisfy(page -> assertThat(contents).contains("](" + page.getFileName() + ") |"));
+                .allSatisfy(page -> assertThat(contents).contains("](" + index.getParent().toUri().relativize(page.toUri()) + ") |"));
     }
 
     private static boolean resolves(Path page, String link) throws IOException {

@@ -21,7 +21,7 @@ record Snippet(Path page, int line, String text) {
 
     /** All blocks in {@code language} of the README and the pages below {@code docs}. */
     static List<Snippet> all(String language) {
-        try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             return Stream.concat(Stream.of(ROOT.resolve("README.md")), docs)
                     .filter(page -> page.toString().endsWith(".md"))
                     .sorted()
