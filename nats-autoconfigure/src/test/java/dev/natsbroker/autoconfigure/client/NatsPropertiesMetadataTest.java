@@ -11,7 +11,6 @@ import java.beans.PropertyDescriptor;
 import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -19,9 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -149,43 +146,24 @@ class NatsPropertiesMetadataTest {
 
     @Test
     void shouldListThePropertiesOnTheirPage() throws Exception {
-        Map<String, String> expected = new TreeMap<>();
+        PropertiesPage page = new PropertiesPage(Path.of("../docs/reference/client-properties.md"));
         for (JsonNode property : properties()) {
-            expected.put(name(property), defaultOf(property));
+            page.add(
+                    name(property),
+                    defaultOf(property),
+                    property.path("description").asString());
         }
         MAPS.forEach((prefix, type) -> kebabProperties(type)
                 .filter(name -> !prefix.contains("object-store") || !KEY_VALUE_ONLY.contains(name))
-                .forEach(name -> expected.put(prefix + name, "*")));
+                .forEach(name -> page.add(prefix + name)));
+        ListenerProperty.KEYS.forEach(key -> page.add("nats.jetstream.listeners.<id>." + key));
 
-        ListenerProperty.KEYS.forEach(key -> expected.put("nats.jetstream.listeners.<id>." + key, "*"));
-
-        Map<String, String> onPage = page();
-
-        assertThat(onPage.keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());
-        assertThat(onPage).allSatisfy((name, value) -> {
-            if (!"*".equals(expected.get(name))) {
-                assertThat(value).as(name).isEqualTo(expected.get(name));
-            }
-        });
+        page.assertCurrent();
     }
 
     private static String defaultOf(JsonNode property) {
         JsonNode value = property.path("defaultValue");
         return value.isMissingNode() || value.isNull() ? "" : value.asString();
-    }
-
-    private static Map<String, String> page() throws Exception {
-        String page = Files.readString(Path.of("../docs/reference/client-properties.md"));
-        return Pattern.compile("(?m)^\\| `(nats\\.[a-z.<>-]+)` \\| (?:`([^`]*)`)? *\\|")
-                .matcher(page)
-                .results()
-                .collect(Collectors.toMap(
-                        row -> row.group(1),
-                        row -> row.group(2) == null ? "" : row.group(2),
-                        (first, second) -> {
-                            throw new AssertionError("Listed twice");
-                        },
-                        TreeMap::new));
     }
 
     private static Stream<String> kebabProperties(Class<?> type) {

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor.Version;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,7 @@ class PublicApiTest {
             "; if no application has a reason to name it, make it package-private, or give it @API(status = API.Status.INTERNAL) and @hidden";
 
     private static final Path PAGE = Path.of("../docs/reference/starter-api.md");
+    private static final Pattern ROW = Pattern.compile("(?m)^(\\| `([a-z.]+)` \\|.*\\|).*\\|\\R");
     private static final List<Path> SOURCES = SpringModules.sources("src/main/java");
     private static final List<PublicType> TYPES = PublicType.in(SOURCES);
     private static final List<PublicType> API =
@@ -62,27 +66,35 @@ class PublicApiTest {
                 .isEmpty();
     }
 
+    /** With {@code -Dgenerate} it first rewrites the types in the row of each package. */
     @Test
-    void shouldListExactlyTheApiInTheManual() {
-        List<String> listed = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|.*\\|(.*)\\|$")
-                .matcher(SpringModules.read(PAGE))
-                .results()
-                .flatMap(row -> matches(row.group(2), "`@?(\\w+)`").stream()
-                        .map(type -> "dev.natsbroker." + row.group(1) + "." + type))
-                .toList();
-        List<String> api = API.stream()
+    void shouldListExactlyTheApiInTheManual() throws IOException {
+        Map<String, String> unlisted = API.stream()
                 .filter(PublicType::isTopLevel)
-                .map(PublicType::name)
-                .toList();
+                .sorted(Comparator.comparing(PublicType::name))
+                .collect(Collectors.groupingBy(
+                        PublicType::packageName,
+                        HashMap::new,
+                        Collectors.mapping(PublicApiTest::entryOf, Collectors.joining(", "))));
+        String generated = ROW.matcher(SpringModules.read(PAGE)).replaceAll(row -> {
+            String types = unlisted.remove("dev.natsbroker." + row.group(2));
+            return types == null ? "" : "$1 " + types + " |\n";
+        });
+        if (System.getProperty("generate") != null) {
+            Files.writeString(PAGE, generated);
+        }
 
-        assertThat(api)
-                .filteredOn(type -> !listed.contains(type))
-                .as("API types that the row of their package in " + PAGE + " lacks" + OR_INTERNAL)
+        assertThat(unlisted)
+                .as("API types whose package has no row in " + PAGE + OR_INTERNAL)
                 .isEmpty();
-        assertThat(listed)
-                .filteredOn(type -> !api.contains(type))
-                .as("types in " + PAGE + " that are no API")
-                .isEmpty();
+        assertThat(SpringModules.read(PAGE).lines())
+                .as(PAGE + ": run this test with -Dgenerate to list a new type" + OR_INTERNAL)
+                .containsExactlyElementsOf(generated.lines().toList());
+    }
+
+    private static String entryOf(PublicType type) {
+        boolean isAnnotation = SpringModules.read(type.source()).contains("@interface " + type.simpleName() + " ");
+        return (isAnnotation ? "`@" : "`") + type.simpleName() + "`";
     }
 
     @Test
