@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * Why the server refuses, drops or fails something. Meters and scripts depend on the labels. A new cause needs its rule in
- * {@code RefusalChecks}, its row in the manual, and a test that provokes it and calls {@code Counted.assertCounted}.
+ * {@code RefusalChecks}, from which its row in the manual follows, and a test that provokes it and calls {@code Counted.assertCounted}.
  */
 public enum RefusalCause {
     // ---- connections ----

@@ -3,9 +3,6 @@ package dev.natsbroker.broker.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.refusal.RefusalCause;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -18,7 +15,6 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class RefusalRulesTest {
     private static final Pattern PROVOKED = Pattern.compile("assertCounted\\([^;]*?\\b([A-Z][A-Z_]+)\\s*\\)");
-    private static final Pattern LABEL = Pattern.compile("`([a-z_]+)`");
 
     @Test
     void shouldGiveEachCauseARemedyAndANounToCount() {
@@ -39,20 +35,6 @@ class RefusalRulesTest {
         assertThat(Stream.of(RefusalCause.values()).map(Enum::name).filter(name -> !provoked.contains(name)))
                 .as("causes that no test passes to Counted.assertCounted")
                 .isEmpty();
-    }
-
-    @Test
-    void shouldHaveARowInTheManualForEachCause() throws IOException {
-        Stream<String> documented = Files.readAllLines(Path.of("../docs/monitoring.md")).stream()
-                .dropWhile(line -> !line.equals("| cause | finding | from |"))
-                .takeWhile(line -> line.startsWith("|"))
-                .flatMap(row -> LABEL.matcher(row.split("\\|", -1)[1]).results())
-                .map(found -> found.group(1));
-
-        assertThat(documented)
-                .containsExactlyInAnyOrderElementsOf(Stream.of(RefusalCause.values())
-                        .map(RefusalCause::label)
-                        .toList());
     }
 
     /** The classes whose code calls a method of {@code owner} that has one of these names. */

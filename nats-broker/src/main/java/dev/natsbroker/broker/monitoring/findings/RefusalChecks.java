@@ -37,27 +37,40 @@ record RefusalChecks(Inspection inspection) {
             FindingKind.STREAM_FAILED,
             FindingKind.JETSTREAM_IMPAIRED);
 
-    private record Rule(FindingKind kind, int countMin, boolean isOutage, Predicate<RecentRefusals> counts) {
+    /** Which refusals of a party count, and how docs/reference/refusals.md says that. */
+    record Condition(String text, Predicate<RecentRefusals> test) {
+        static final Condition ANY = new Condition("", any -> true);
+
+        Condition or(Condition other) {
+            return new Condition(text + ", or " + other.text, test.or(other.test));
+        }
+
+        Condition ofOneParty() {
+            return new Condition(text + " for one client ID", test.and(RefusalChecks::isOfOneParty));
+        }
+    }
+
+    record Rule(FindingKind kind, int countMin, boolean isOutage, Condition counts) {
         static Rule once(FindingKind kind) {
-            return new Rule(kind, 1, false, any -> true);
+            return new Rule(kind, 1, false, Condition.ANY);
         }
 
         static Rule repeated(FindingKind kind) {
-            return new Rule(kind, REPEATED, false, any -> true);
+            return new Rule(kind, REPEATED, false, Condition.ANY);
         }
 
         /** For a cause that is part of normal operation, unless one party meets it all the time. */
-        static Rule when(FindingKind kind, Predicate<RecentRefusals> isAbnormal) {
+        static Rule when(FindingKind kind, Condition isAbnormal) {
             return new Rule(kind, 1, false, isAbnormal);
         }
 
         static Rule outage(FindingKind kind) {
-            return new Rule(kind, 1, true, any -> true);
+            return new Rule(kind, 1, true, Condition.ANY);
         }
     }
 
     /** Null for what is the subject of another check. */
-    private static @Nullable Rule ruleOf(RefusalCause cause) {
+    static @Nullable Rule ruleOf(RefusalCause cause) {
         return switch (cause) {
             case CONNECTION_LIMIT, HANDSHAKE_RATE -> Rule.once(FindingKind.CONNECTIONS_REFUSED);
             case OUT_OF_DESCRIPTORS, ACCEPT_FAILED -> Rule.outage(FindingKind.CONNECTIONS_REFUSED);
@@ -83,7 +96,7 @@ record RefusalChecks(Inspection inspection) {
             case NO_RESPONDERS ->
                 Rule.when(FindingKind.MESSAGES_REFUSED, lasting(1).or(inRow(UNANSWERED_IN_ROW)));
             case CLIENT_REPLACED ->
-                Rule.when(FindingKind.CONNECTIONS_REFUSED, inRow(REPEATED).and(RefusalChecks::isOfOneParty));
+                Rule.when(FindingKind.CONNECTIONS_REFUSED, inRow(REPEATED).ofOneParty());
             case SCHEDULE_FAILED -> Rule.repeated(FindingKind.MESSAGES_REFUSED);
             case STREAM_UNAVAILABLE -> Rule.when(FindingKind.MESSAGES_REFUSED, lasting(1));
             case REQUEST_UNAVAILABLE, TRACE_DROPPED -> Rule.when(FindingKind.REQUESTS_REFUSED, lasting(1));
@@ -97,13 +110,16 @@ record RefusalChecks(Inspection inspection) {
         };
     }
 
-    private static Predicate<RecentRefusals> lasting(int perSecond) {
-        return recent -> recent.streak().seconds() >= LASTING_SECONDS
-                && recent.streak().count() >= perSecond * recent.streak().seconds();
+    private static Condition lasting(int perSecond) {
+        return new Condition(
+                perSecond == 1 ? "lasting" : "lasting, at " + perSecond + " a second",
+                recent -> recent.streak().seconds() >= LASTING_SECONDS
+                        && recent.streak().count()
+                                >= perSecond * recent.streak().seconds());
     }
 
-    private static Predicate<RecentRefusals> inRow(int count) {
-        return recent -> recent.streak().count() >= count;
+    private static Condition inRow(int count) {
+        return new Condition(count + " in a row", recent -> recent.streak().count() >= count);
     }
 
     /** The parties for which there was no room are counted together. */
@@ -116,7 +132,7 @@ record RefusalChecks(Inspection inspection) {
             Rule rule = ruleOf(cause);
             if (rule != null) {
                 inspection.view().refusals().recent(cause).stream()
-                        .filter(rule.counts())
+                        .filter(rule.counts().test())
                         .collect(Collectors.groupingBy(recent -> about(recent.last())))
                         .forEach((about, recent) -> judge(rule, about, recent));
             }
