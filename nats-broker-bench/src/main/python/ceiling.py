@@ -2,6 +2,13 @@
 
 The server is told that it has 16 processors, and many connections load it. Work that more processors divide sets no limit. Whatever only one
 thread can do at a time does: with t seconds of it for each message, the server cannot exceed 1/t messages a second. Times are ns for each message.
+
+- The time of each thread comes from /proc. One that does not exist for each loop or lane is shared, and so is what the busiest loop does beyond the
+  median.
+- The time under a lock comes from the flight recorder's samples, and the bytecode says which lines hold one. It is an upper bound for the samples'
+  error.
+- Pauses of the JVM stop every thread, so they add to the largest shared time. They count with all their processor time, although many cores would
+  divide it.
 """
 import argparse
 import collections

@@ -9,7 +9,25 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Runs real servers under load and faults, and checks their guarantees. {@code faults.sh} starts it in its own namespaces. */
+/**
+ * Runs real servers under load and faults, and checks their guarantees. {@code faults.sh} starts it in its own namespaces.
+ *
+ * <p>One fault is active at a time, except in {@code overlapping}, and most last up to 8 s. The next starts when {@code /healthz} is ok on all
+ * servers and each stream has all its replicas. The run fails if that takes three minutes or a server exits by itself. It makes no other assertion
+ * about speed.
+ *
+ * <p>To verify each power cut, the script first writes a file without syncing it, and reports whether that file was lost.
+ *
+ * <p>Each server has one connection of the official Java client. At the end, each replica becomes leader in turn and is read. The workloads, with
+ * their highest rate per second:
+ *
+ * <ul>
+ *   <li>a stream on all servers; every second message has an id and is retried until acknowledged (150 new messages).
+ *   <li>three keys of a bucket on all servers; compare-and-set writes, and reads by {@code STREAM.MSG.GET} (60 calls).
+ *   <li>an R3 work queue with confirmed acks (30 jobs).
+ *   <li>an R3 stream that two Spring applications write with {@code publishAsync} and read with batch listeners, in bulk (400 messages).
+ * </ul>
+ */
 public final class FaultRound {
     private static final int SHOWN_MAX = 20;
 

@@ -19,6 +19,15 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Takes down the servers of a cluster in turn, in each of four ways, while an application that uses the starter runs. The application must
  * make progress while a server is down, and its guarantees must hold. Speed is reported but not checked.
+ *
+ * <p>The application knows the address of one server. A server returns with the same ports and store. The workloads and their checks:
+ *
+ * <ul>
+ *   <li>Requests to a {@code @Subscribe} method. Each reply matches its request.
+ *   <li>Orders in an R3 stream, retried with their id. Each is stored once and in order, and reaches a {@code @JetStreamListener}.
+ *   <li>Writes to a bucket, and a watch. Revisions only increase, and the last one arrives.
+ *   <li>Two registries that compete for a lock. There is one holder at a time, with increasing fencing tokens.
+ * </ul>
  */
 public final class RestartRound {
     private static final int SERVERS = 3;

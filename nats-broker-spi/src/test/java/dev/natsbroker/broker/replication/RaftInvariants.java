@@ -7,7 +7,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What has to hold at every moment in a group, checked with each event of each of its replicas. Thread-safe. */
+/**
+ * What has to hold at every moment in a group, checked with each event of each of its replicas. Thread-safe.
+ *
+ * <ul>
+ *   <li>A term has one leader, which has everything that was confirmed in earlier terms.
+ *   <li>All replicas have the same blocks and terms at the same indexes.
+ *   <li>A replica's commit index never decreases.
+ * </ul>
+ */
 public final class RaftInvariants {
 
     private final Map<Long, String> leaders = new ConcurrentHashMap<>();

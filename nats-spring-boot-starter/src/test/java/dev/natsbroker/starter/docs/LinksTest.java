@@ -65,7 +65,8 @@ class LinksTest {
         assertThat(files(".+\\.md"))
                 .filteredOn(page -> page.startsWith(ROOT.resolve("docs")) && !page.equals(index))
                 .isNotEmpty()
-                .allSatisfy(page -> assertThat(contents).contains("](" + index.getParent().toUri().relativize(page.toUri()) + ") |"));
+                .allSatisfy(page -> assertThat(contents)
+                        .contains("](" + index.getParent().toUri().relativize(page.toUri()) + ") |"));
     }
 
     private static boolean resolves(Path page, String link) throws IOException {

@@ -47,6 +47,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Listeners, the binder and Modulith on a cluster whose leaders die, with restarts, failing handlers and unreadable payloads. Each message is handled,
  * is a dead letter, or is still in its stream, which as a work queue keeps no other. When the faults have ended, the running application finishes its
  * work, and repeats none. The seed picks the faults; the timing differs from run to run.
+ *
+ * <p>Each event of Modulith is stored, or is still in the registry. Even seeds configure a dead letter subject.
  */
 @Tag("full")
 @EmbeddedNats(servers = 3)

@@ -8,6 +8,12 @@
  *   *.spare           compacted files, kept for reuse
  *   damaged/          the files that were set aside last
  * </pre>
+ *
+ * <p>Entries may hold a message that was erased, or belong to a stream that has moved to another group and may erase one later. After either event
+ * the engine writes a checkpoint, and notes its index in the manifest. It calls {@code ReplicatedLog.erase} when all replicas have applied that
+ * index, or after 30 s if a quorum has ({@code LogErasure}). The log then deletes its spare files, starts a new segment, cuts the remains of earlier
+ * uses off the others, copies the later entries out of the segment that holds the index, and deletes all before them. Each replica does this by
+ * itself.
  */
 @API(status = API.Status.INTERNAL)
 @NullMarked

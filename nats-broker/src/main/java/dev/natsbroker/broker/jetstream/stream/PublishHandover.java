@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Without a {@link Coordinator} a stream only serves. Owned by the lane; the public methods are thread-safe, and complete on the lane.
+ *
+ * <p>If the leader changes again before a late publish is passed on, both former leaders may hold it. It can then be stored twice, because its
+ * content does not tell a copy from an equal message.
  */
 public final class PublishHandover {
 

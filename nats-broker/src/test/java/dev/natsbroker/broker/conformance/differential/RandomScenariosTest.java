@@ -23,7 +23,22 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Our broker, alone and replicated, answers random scenarios like a single nats-server, which is never restarted. */
+/**
+ * Our broker, alone and replicated, answers random scenarios like a single nats-server, which is never restarted.
+ *
+ * <p>A seed draws a stream and about 80 operations. The test compares each response, and after each operation the infos of the streams and consumers
+ * and the republished messages. A restart, a step-down or a power failure must change nothing. It draws:
+ *
+ * <ul>
+ *   <li>for the stream: retention, storage, limits, discard policy, rollups, TTLs, delete markers, subject transform, republishing, a mirror or
+ *       source with its own limits.
+ *   <li>for the consumers: ack policy, deliver policy, filters, {@code max_ack_pending}, {@code max_deliver}, {@code headers_only}.
+ *   <li>for the operations: publishes with ids and expectations, atomic batches, purges, deletes, updates, gets, pulls, acks, naks, resets, expiry.
+ * </ul>
+ *
+ * <p>On a difference, the test removes operations, settings and headers for as long as the difference remains, and prints the rest. nats-server does
+ * some work after its response, so two states may differ for {@code differential.patience-millis}, by default a minute.
+ */
 @WithNatsServer
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RandomScenariosTest {

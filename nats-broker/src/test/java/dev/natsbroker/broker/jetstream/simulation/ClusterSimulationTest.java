@@ -7,6 +7,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A client uses a stream with atomic batches and purges, a compare-and-set register and a work queue.
+ *
+ * <p>About 30 faults overlap: kills and power failures during a write, pauses, partitions, lost terms, clock skew of hours, step-downs, scaling and
+ * moves. One server also gets failing writes, corrupt files and empty disks. A quarter of the seeds corrupt different messages on all servers. In a
+ * third, the reads of any servers fail for up to two seconds. Finally, each replica becomes leader in turn and is compared with the responses that
+ * the client received. The counts of missed messages may lack only those of a change that a failed read has interrupted.
+ */
 @Tag("full")
 class ClusterSimulationTest {
 

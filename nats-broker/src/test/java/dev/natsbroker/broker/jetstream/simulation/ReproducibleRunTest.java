@@ -16,7 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A seed gives the same run in another JVM. Two runs in one JVM would share static seeds and the order of {@code Set.of}. */
+/**
+ * A seed gives the same run in another JVM. Two runs in one JVM would share static seeds and the order of {@code Set.of}.
+ *
+ * <p>It runs the simulation, producers, and all features on replicas and on one server, in two JVMs. These differ in identity hashes, the order of
+ * {@code Set.of} and {@code Map.of}, heap size and time zone. On a difference the test shows the first line that differs, and keeps both traces.
+ *
+ * <p>The files are not the same byte for byte: the salts of journals, and the keys and nonces of encryption, stay random.
+ */
 @Tag("full")
 class ReproducibleRunTest {
     private static final List<String> FIRST_JVM = List.of("-Xmx512m", "-Duser.timezone=UTC");
