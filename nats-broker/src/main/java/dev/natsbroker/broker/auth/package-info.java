@@ -3,12 +3,12 @@
  *
  * <p>{@code ConnectionAdmission} admits a connection in three steps:
  *
- * <ul>
+ * <ol>
  *   <li>{@code PortPolicies} derives a {@code PortPolicy} for each connection type. A port accepts anonymous connections only if its policy says so.
  *   <li>The port's {@code Authenticator} matches the peer's {@code Credentials} against the configuration, an auth callout or a JWT. It rejects what
  *       nothing matches.
  *   <li>The result is a {@code UserIdentity} with account, permissions, limits, expiry, and the {@code LoginProof} that the peer gave.
- * </ul>
+ * </ol>
  *
  * <p>Each connection holds its identity in an {@code Authentication}, which closes it on expiry. After a change, it runs the same credentials through
  * the new rules, which compare with the {@code LoginProof} instead of verifying hashes and signatures again. Routes and gateways have no account, and

@@ -17,14 +17,14 @@
  * writes one stream at a time, unless a request, a stop or the next checkpoint waits for it. The space of a deleted segment is always freed a MiB at
  * a time, because some devices discard it at once.
  *
- * <p>A sealed segment is loaded from its {@code .idx}. The newest one is read up to the length that the checkpoint names. The rest is cut off,
- * because the journal has it; if the journal is damaged, the rest is kept as {@code .rest} until the end of the recovery.
+ * <p>A recovery loads a sealed segment from its {@code .idx}. The newest one is read up to the length that the checkpoint names. The rest is
+ * cut off, because the journal has it; if the journal is damaged, the rest is kept as {@code .rest} until the end of the recovery.
  *
  * <p>Segments of the stream that the checkpoint does not name are deleted, because they were replaced or are contained in the journal.
  *
  * <p>A checkpoint is captured on the stream's lane and written in the background, in this order:
  *
- * <ul>
+ * <ol>
  *   <li>Sync the modified segments.
  *   <li>Write the {@code .idx}, {@code .ids}, {@code .manifest}, {@code .producers}, {@code clock} and {@code stream.meta} files, and sync their
  *       directories.
@@ -32,7 +32,7 @@
  *   <li>Write the {@code .state} files and sync their directory. The earlier journal entries are now redundant.
  *   <li>Unlink empty segments, overwrite erased messages and remove their subjects from the {@code .idx}, and compact segments that are less than
  *       half live into their next generation. The next checkpoint names the new file, after which the old one is unlinked.
- * </ul>
+ * </ol>
  *
  * <p>Compaction keeps a list of deletions until every segment that it refers to is deleted or was compacted later. The journal is released only after
  * all five steps, so that a recovery repeats pending erasures.
