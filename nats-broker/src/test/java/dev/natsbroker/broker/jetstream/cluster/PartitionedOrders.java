@@ -137,13 +137,10 @@ final class PartitionedOrders {
                         () -> streams().stream().mapToInt(this::messagesOf).sum() >= messages);
         List<Stored> all = new ArrayList<>();
         for (String stream : streams()) {
-            JetStreamSubscription reader = client.connection()
-                    .jetStream()
-                    .subscribe(
-                            null,
-                            PushSubscribeOptions.builder().stream(stream)
-                                    .ordered(true)
-                                    .build());
+            PushSubscribeOptions ordered =
+                    PushSubscribeOptions.builder().stream(stream).ordered(true).build();
+            JetStreamSubscription reader =
+                    client.cluster().retry(() -> client.connection().jetStream().subscribe(null, ordered));
             for (int left = messagesOf(stream); left > 0; left--) {
                 Message next = reader.nextMessage(Await.LIMIT);
                 all.add(new Stored(
