@@ -247,9 +247,13 @@ public final class Consumer implements StreamListener {
         return extensions.deleteCopy(sequence);
     }
 
-    /** Its configuration, with the marks of the extensions that are in force. A starter that reads it, and so asks for packs, needs them all. */
+    /** Its configuration, with the marks of the extensions that are in force. A starter that reads it needs them all. */
     public ConsumerConfig configInForce(boolean hasAllMarks) {
-        return Extensions.shown(context.stream.config(), config(), name(), hasAllMarks || requests.haveAskedForPacks());
+        return Extensions.shown(
+                context.stream.config(),
+                config(),
+                name(),
+                () -> hasAllMarks || requests.haveAskedForPacks() || advisories.hasDeadLetterListener());
     }
 
     private void schedule() {

@@ -106,6 +106,17 @@ final class ConsumerAdvisories {
         }
     }
 
+    /** Whether a listener of the starter publishes dead letters. Each joins this queue group before it asks for the consumer's info. */
+    boolean hasDeadLetterListener() {
+        String domain = context.host.domain();
+        return hasDeadLetterListener("") || (domain != null && hasDeadLetterListener("$JS." + domain + ".API."));
+    }
+
+    private boolean hasDeadLetterListener(String apiPrefix) {
+        byte[] queue = AsciiBuffer.of("dead-letters." + apiPrefix + context.streamName + '.' + context.name);
+        return context.host.publisher().hasInterest(AsciiBuffer.of(subjectOf(Topic.MAX_DELIVERIES)), queue);
+    }
+
     private JsonObject ofMessage(long consumerSequence, long sequence) {
         return names().with("consumer_seq", consumerSequence).with("stream_seq", sequence);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,9 +152,11 @@ public final class Extensions {
      * @param marksInherited whether the dead letters that it has from its stream get one in any case
      */
     public static ConsumerConfig shown(
-            StreamConfig stream, ConsumerConfig config, String name, boolean marksInherited) {
+            StreamConfig stream, ConsumerConfig config, String name, BooleanSupplier marksInherited) {
         Map<String, String> marks = inForce(stream, config, name);
-        if (!marksInherited && DeadLetterRules.takesDefault(config) && isOfOtherClient(config.metadata())) {
+        if (DeadLetterRules.takesDefault(config)
+                && isOfOtherClient(config.metadata())
+                && !marksInherited.getAsBoolean()) {
             marks.remove(nameOf(DEAD_LETTER));
         }
         return config.toBuilder().metadata(marked(config.metadata(), marks)).build();
