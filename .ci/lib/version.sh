@@ -38,6 +38,12 @@ write_version() {
   edit_matching "chart: nats-$old$" "s/chart: nats-$old$/chart: nats-${1%-SNAPSHOT}/" helm/src/test/resources
 }
 
+# Makes the changes by which the tag of the release $1 differs from its parent.
+write_release() {
+  write_version "$1"
+  edit_matching '^## Unreleased$' "s/^## Unreleased$/## $1/" CHANGELOG.md
+}
+
 # Begins the work on the release $1. A patch release stays in the last one's series, and so takes no step of the upgrade window.
 begin_version() {
   local last added=" ${1%.*}" series
