@@ -71,7 +71,10 @@ inputs_of() {
     alerts) own=(helm/nats/alerts helm/src/test/prometheus) ;;
     chart) own=(helm/nats) ;;
     tutorial) used=$server own=(README.md docs/{tutorial,permissions}.md samples/Greetings.java) ;;
-    released-tests) tested=$server used="$(dirname nats-*/pom.xml) $built_samples" ;;
+    released-tests)
+      used="$(dirname nats-*/pom.xml) $built_samples"
+      own=(.ci/{excused-tests.txt,fetch-nats-server} "$server/src/test/java/dev/natsbroker/app/upgrade/released")
+      ;;
     newest-jdk) tested="$server nats-autoconfigure nats-broker" ;;
     newest-postgres) tested=nats-spring-debezium ;;
     locale) tested=nats-broker ;;
