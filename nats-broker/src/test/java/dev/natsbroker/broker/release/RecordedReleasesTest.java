@@ -16,6 +16,8 @@ class RecordedReleasesTest {
     @Test
     void shouldHaveTheApiOfEachLibraryForEachReleaseThatHadIt() throws IOException {
         List<String> releases = Files.readAllLines(ROOT.resolve("CHANGELOG.md")).stream()
+                .filter(line -> line.startsWith("## "))
+                .skip(1) // "Unreleased", or in a tag the release that is recorded after it
                 .filter(line -> line.matches("## [\\d.]+"))
                 .map(line -> line.substring("## ".length()))
                 .toList();

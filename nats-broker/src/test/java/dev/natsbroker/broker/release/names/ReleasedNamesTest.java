@@ -54,6 +54,7 @@ class ReleasedNamesTest {
     void shouldHaveAListForEachRelease() throws IOException {
         List<String> releases = Files.readAllLines(CHANGELOG).stream()
                 .filter(line -> line.startsWith("## "))
+                .skip(1) // "Unreleased", or in a tag the release that is recorded after it
                 .flatMap(line -> ReleasedNames.VERSION.matcher(line).results().limit(1))
                 .map(MatchResult::group)
                 .toList();
