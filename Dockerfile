@@ -30,6 +30,11 @@ ARG START_CACHES="core cluster"
 COPY --from=build /nats-server /nats-server
 RUN mv /nats-server/cache /caches && mkdir /nats-server/cache \
  && for kind in ${START_CACHES}; do mv /caches/"$kind"-* /nats-server/cache/ || exit; done
+# The archive has native libraries for two processors, and an image runs on one.
+RUN case $(dpkg --print-architecture) in \
+      amd64) rm -f /nats-server/lib/native/*_aarch_64.so ;; \
+      arm64) rm -f /nats-server/lib/native/*_x86_64.so ;; \
+    esac
 
 FROM ${BASE_IMAGE}
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
