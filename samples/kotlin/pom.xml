@@ -13,6 +13,9 @@
   <properties>
     <module.name>dev.natsbroker.samples.kotlin</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
+    <!-- The compiler needs a JVM of its own: it sets system properties, which Surefire resets whenever the tests of another module end. -->
+    <kotlin.compiler.daemon>true</kotlin.compiler.daemon>
+    <kotlin.compiler.daemon.shutdownDelayMs>1000</kotlin.compiler.daemon.shutdownDelayMs>
   </properties>
 
   <dependencies>
