@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class ClusteredDeniedDeliveryTest {
                             "{'stream_name':'s','config':{'durable_name':'%s','ack_policy':'%s','max_deliver':1}}"
                                     .formatted(name, policy));
 
-                    Message open = limited.pull("s", name, "{\"batch\":1}").nextMessage(Await.LIMIT);
+                    Message open = first(limited, name);
                     assertThat(new String(open.getData(), UTF_8)).isEqualTo("2");
                     if (!policy.equals("none")) {
                         open.ackSync(Await.LIMIT);
@@ -55,7 +56,7 @@ class ClusteredDeniedDeliveryTest {
                                     .getCode())
                             .isEqualTo(403);
 
-                    Message secret = owner.pull("s", name, "{\"batch\":1}").nextMessage(Await.LIMIT);
+                    Message secret = next(owner, name);
                     assertThat(secret.getSubject()).isEqualTo("secret.x");
                     assertThat(secret.metaData().deliveredCount()).isOne();
                 }
@@ -94,12 +95,27 @@ class ClusteredDeniedDeliveryTest {
                                     .formatted(name, policy));
 
                     for (int i = 200; i <= 1_200; i += 200) {
-                        Message open = limited.pull("s", name, "{\"batch\":1}").nextMessage(Await.LIMIT);
+                        Message open = i == 200 ? first(limited, name) : next(limited, name);
                         assertThat(open.getData()).asString(UTF_8).isEqualTo(Integer.toString(i));
                         open.ack();
                     }
                 }
             }
         }
+    }
+
+    /** Pulls again after "no responders": the client's server may not yet know the subscription of a new consumer. */
+    private static Message first(ClusterClient client, String consumer) {
+        return client.cluster().retry(() -> {
+            Message reply = next(client, consumer);
+            if (reply != null && reply.isStatusMessage() && reply.getStatus().isNoResponders()) {
+                throw new IOException("no responders for " + consumer);
+            }
+            return reply;
+        });
+    }
+
+    private static Message next(ClusterClient client, String consumer) throws InterruptedException {
+        return client.pull("s", consumer, "{\"batch\":1}").nextMessage(Await.LIMIT);
     }
 }
