@@ -108,6 +108,19 @@ class ReleasedTestRunnerTest {
     }
 
     @Test
+    void shouldAcceptEitherOutcomeOnlyOfATestThatDependsOnTiming() throws IOException {
+        String byTiming = " wrong result, by timing: it waits for the wrong result";
+        List<String> excuses = List.of(
+                "0.6.0 " + PACKAGE + "SoundTest#shouldStart" + byTiming,
+                "0.6.0 " + PACKAGE + "ChangedTest#shouldCount" + byTiming,
+                "0.5.0 " + PACKAGE + "TiersTest#quick" + byTiming,
+                "0.6.0 " + PACKAGE + "TiersTest#quick internal detail: a name");
+
+        assertThat(run(excuses, "SoundTest", "ChangedTest").passed()).isTrue();
+        assertThat(run(excuses, "SoundTest", "TiersTest").passed()).isFalse();
+    }
+
+    @Test
     void shouldRejectAnExcuseWithoutAReason() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Excuses.parse("0.6.0", List.of("0.5.0 a.BTest#shouldWork is flaky")))

@@ -48,7 +48,7 @@ record Verdict(List<Outcome> outcomes, Excuses excuses) {
     private List<String> needlessExcuses() {
         Set<String> failed = of(Kind.FAILED).map(Outcome::test).collect(toSet());
         return of(Kind.PASSED)
-                .filter(each -> excuses.cover(each) && !failed.contains(each.test()))
+                .filter(each -> excuses.expectFailureOf(each) && !failed.contains(each.test()))
                 .map(Outcome::test)
                 .distinct()
                 .toList();
