@@ -38,6 +38,13 @@ record RecordedWork(StoreContents client, int mqttPort, Path folder) {
                 new RecordedLostSubject(client).assertThatWorkContinues();
             }
         }
+        if (isAtLeast("0.7.0", release)) {
+            new RecordedPositions(client).assertThatWorkContinues();
+            new RecordedDelays(client).assertThatWorkContinues();
+            if (RecordedKeptJournal.isIn(kind)) {
+                RecordedKeptJournal.assertThatWorkContinues(client);
+            }
+        }
         if (kind.isTakenOver()) {
             new RecordedTakeover(client).assertThatWorkContinues(folder.resolve("S1"));
         }

@@ -9,10 +9,13 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedStoresTest {
     private final List<NatsBroker> servers = new ArrayList<>();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+    private BrokerClock clock = BrokerClock.system();
 
     @TempDir
     Path folder;
@@ -78,6 +82,21 @@ class ReleasedStoresTest {
         openAndContinue(release, kind);
     }
 
+    static List<String> releasesThatDelay() {
+        return Releases.since("0.7.0");
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesThatDelay")
+    void shouldDeliverADelayedMessageWhenItIsDue(String release) throws Exception {
+        unzip(release + '/' + StoreKind.SINGLE_KILLED.fileName());
+        clock = new ClockAhead(RecordedDelays.LONG_DELAY);
+
+        try (StoreContents client = start(release, StoreKind.SINGLE_KILLED)) {
+            new RecordedDelays(client).assertThatTheWaitingOneArrives();
+        }
+    }
+
     private void openAndContinue(String release, StoreKind kind) throws Exception {
         unzip(release + '/' + kind.fileName());
         if (isAtLeast("0.5.0", release)) {
@@ -110,7 +129,11 @@ class ReleasedStoresTest {
             BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                     .loadText(text, BrokerOptions.defaults())
                     .options();
-            servers.add(NatsBroker.builder().options(options).log(new Errors()).start());
+            servers.add(NatsBroker.builder()
+                    .options(options)
+                    .clock(clock)
+                    .log(new Errors())
+                    .start());
         }
         for (NatsBroker server : servers) {
             eventually(() -> requireHealthy(server, count));
@@ -139,6 +162,18 @@ class ReleasedStoresTest {
                     Files.copy(zip, folder.resolve(entry.getName()));
                 }
             }
+        }
+    }
+
+    private record ClockAhead(Duration lead) implements BrokerClock {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public Instant now() {
+            return Instant.now().plus(lead);
         }
     }
 

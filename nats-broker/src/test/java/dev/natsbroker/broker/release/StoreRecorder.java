@@ -65,6 +65,15 @@ final class StoreRecorder implements AutoCloseable {
     }
 
     void write() throws Exception {
+        List<String> contents = new ArrayList<>();
+        RecordedKeptJournal keptJournal = new RecordedKeptJournal(stores, folder.resolve("away"));
+        if (RecordedKeptJournal.isIn(kind)) {
+            try (StoreContents client = start(launcher)) {
+                contents.addAll(RecordedKeptJournal.write(client));
+            }
+            stop(true);
+            keptJournal.takeTheStreamAway();
+        }
         if (kind.isTakenOver()) {
             try (StoreContents client = start(Path.of(System.getProperty("test.nats-server")))) {
                 new RecordedTakeover(client).writeWithNatsServer();
@@ -89,9 +98,13 @@ final class StoreRecorder implements AutoCloseable {
             if (RecordedLostSubject.isIn(kind)) {
                 new RecordedLostSubject(client).assertThatItCannotBeRead();
             }
-            Files.write(stores.resolve(CONTENTS), client.describe());
+            contents.addAll(client.describe());
         }
         stop(kind.isKilled());
+        if (RecordedKeptJournal.isIn(kind)) {
+            keptJournal.bringTheStreamBack();
+        }
+        Files.write(stores.resolve(CONTENTS), contents.stream().sorted().toList());
         RecordedBlobs.assertThatEachServerHasBlobFiles(stores, kind);
     }
 
@@ -118,6 +131,8 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedProducers(client).create(count);
         new RecordedMisses(client).create(count);
         new RecordedMirrors(client).create(count);
+        new RecordedPositions(client).create(count);
+        new RecordedDelays(client).create(count);
         if (RecordedLostSubject.isIn(kind)) {
             new RecordedLostSubject(client).create();
         }
@@ -132,6 +147,8 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedProducers(client).write(half);
         new RecordedMisses(client).write(half);
         new RecordedMirrors(client).write(half);
+        new RecordedPositions(client).write(half);
+        new RecordedDelays(client).write(half);
         int mqttPort = mqttPort();
         new RecordedSessions(mqttPort).write(half);
         new RecordedUserSessions(mqttPort).write(half);
