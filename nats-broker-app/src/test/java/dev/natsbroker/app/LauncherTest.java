@@ -212,7 +212,7 @@ class LauncherTest {
     void shouldTellTheStepsOfTheFirstStartAndMakeOneCache() throws Exception {
         script("jdk/bin/mvn", """
                 echo '[WARNING] of no interest'
-                echo '[INFO] Building NATS broker engine 0.7.0-SNAPSHOT          [2/5]'
+                echo '[INFO] Building NATS broker engine 0.8.0-SNAPSHOT          [2/5]'
                 echo '[INFO] Building jar: /a/b.jar'
                 """ + MAKE_JAR);
 

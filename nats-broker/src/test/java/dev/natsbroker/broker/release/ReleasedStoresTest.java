@@ -86,7 +86,7 @@ class ReleasedStoresTest {
         return Releases.since("0.7.0");
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("releasesThatDelay")
     void shouldDeliverADelayedMessageWhenItIsDue(String release) throws Exception {
         unzip(release + '/' + StoreKind.SINGLE_KILLED.fileName());
