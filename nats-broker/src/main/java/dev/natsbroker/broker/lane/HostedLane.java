@@ -56,7 +56,7 @@ final class HostedLane extends Lane {
         batchStartNanos = clock.nanoTime();
         run(this::runTasks);
         busyNanos += clock.nanoTime() - batchStartNanos;
-        if (isMailboxEmpty()) {
+        if (!hasNextTask()) {
             return;
         }
         if (hasSteps()) {
@@ -99,12 +99,19 @@ final class HostedLane extends Lane {
     }
 
     @Override
-    void executeSoon(Runnable task) {
-        if (!running && host.isCurrent() && isMailboxEmpty() && !closed) {
-            run(() -> runSafely(task));
-        } else {
-            execute(task);
+    void resume(MessageBatch messages) {
+        if (host.isCurrent() && !running && !closed && takeIfFirst(messages)) {
+            run(() -> runSafely(messages));
+            if (!hasNextTask()) {
+                return;
+            }
         }
+        wake();
+    }
+
+    @Override
+    boolean sharesCurrentThread() {
+        return host.isCurrent();
     }
 
     @Override

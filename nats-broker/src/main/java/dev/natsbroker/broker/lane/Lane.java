@@ -92,9 +92,19 @@ public abstract class Lane implements Executor, AutoCloseable {
         wakeLater();
     }
 
-    /** Runs {@code task} on the lane, immediately if the caller is its thread and no other task is queued. */
-    void executeSoon(Runnable task) {
-        execute(task);
+    /** Queues {@code messages} without waking the lane. It stops before them until their gate is open and {@link #resume} is called. */
+    void enqueue(MessageBatch messages) {
+        mailbox.add(messages);
+    }
+
+    /** Lets the lane run {@code messages}, whose gate is open: immediately if it {@link #sharesCurrentThread} and they are its next task. */
+    void resume(MessageBatch messages) {
+        wake();
+    }
+
+    /** Whether the caller is the event loop that hosts the lane. */
+    boolean sharesCurrentThread() {
+        return false;
     }
 
     /** Ensures that the thread checks the mailbox. */
@@ -199,6 +209,17 @@ public abstract class Lane implements Executor, AutoCloseable {
         return mailbox.isEmpty();
     }
 
+    /** Whether there is a task that can run now. */
+    boolean hasNextTask() {
+        Runnable task = mailbox.peek();
+        return task != null && !(task instanceof MessageBatch messages && messages.isBehindGate());
+    }
+
+    /** Removes {@code task} from the mailbox if it is the first; returns whether it was. Called on the lane's thread. */
+    boolean takeIfFirst(Runnable task) {
+        return mailbox.peek() == task && mailbox.poll() != null;
+    }
+
     /** Whether the current batch may run another task. */
     boolean hasTimeLeft() {
         return true;
@@ -209,7 +230,7 @@ public abstract class Lane implements Executor, AutoCloseable {
         int done = 0;
         hasSteps = false;
         while (done < BATCH_TASKS_MAX && (done == 0 || hasTimeLeft())) {
-            Runnable task = mailbox.poll();
+            Runnable task = hasNextTask() ? mailbox.poll() : null;
             if (task == BATCH_END) {
                 endsEarly = false;
                 hasSteps = true;

@@ -114,7 +114,7 @@ public final class LaneIntake implements BatchedOutput {
         if (messageBatch != null) {
             waitingBytes.addAndGet(messageBatch.bytes());
             waitingMessages.addAndGet(messageBatch.count());
-            lane.executeSoon(messageBatch);
+            messageBatch.submit(lane, batch);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.lane;
 
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.FlushGate;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import java.util.ArrayList;
@@ -34,6 +36,11 @@ final class MessageBatch implements Runnable {
     private int[] fields = new int[FIRST_MESSAGES * FIELDS];
 
     private int count;
+
+    /** Set before the batch enters the lane's mailbox. */
+    private @Nullable FlushGate gate;
+
+    private @Nullable Runnable resume;
 
     MessageBatch(LaneIntake intake, BatchPool batchPool) {
         this.intake = intake;
@@ -88,6 +95,21 @@ final class MessageBatch implements Runnable {
         if ((count + 1) * FIELDS > fields.length) {
             fields = Arrays.copyOf(fields, fields.length * 2);
         }
+    }
+
+    /** Hands the batch to {@code lane}, as a part of the flush of {@code flushing}. */
+    void submit(Lane lane, DeliveryBatch flushing) {
+        if (resume == null) {
+            resume = () -> lane.resume(this);
+        }
+        gate = flushing.gate();
+        flushing.afterGate(resume, lane.sharesCurrentThread());
+        lane.enqueue(this);
+    }
+
+    /** Whether the flush that has submitted it is still queuing for other threads. */
+    boolean isBehindGate() {
+        return gate != null && !gate.isOpen();
     }
 
     @Override

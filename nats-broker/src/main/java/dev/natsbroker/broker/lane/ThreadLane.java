@@ -52,7 +52,7 @@ final class ThreadLane extends Lane {
                 endBatch();
                 continue;
             }
-            if (closed) {
+            if (closed && isMailboxEmpty()) {
                 timers().close();
                 return;
             }
@@ -63,7 +63,7 @@ final class ThreadLane extends Lane {
     private void sleep() {
         sleeping = true;
         // A task that arrived before the flag was seen would be missed without this second check.
-        if (isMailboxEmpty() && !closed) {
+        if (!hasNextTask() && !(closed && isMailboxEmpty())) {
             if (alarm == null) {
                 LockSupport.park(this);
             } else {

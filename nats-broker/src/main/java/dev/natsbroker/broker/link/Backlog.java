@@ -31,31 +31,32 @@ final class Backlog {
         this.memory = link.loop().outboundMemory();
     }
 
-    /** Whether a publisher may add more to {@code stagedBytes}; on the publisher's thread. */
+    /**
+     * Whether a publisher may add more to {@code stagedBytes}; on the publisher's thread. Bytes that wait for a busy loop slow the publisher down too,
+     * but do not make the peer a slow consumer.
+     */
     boolean hasSpace(long stagedBytes, DeliveryBatch batch) {
         long pending = queue.pendingBytes() + stagedBytes;
+        long expected = pending + queue.inTransitBytes();
         LinkLimits limits = link.limits();
-        if (pending < SOFT_PENDING && pending <= limits.maxPending()) {
+        if (expected < SOFT_PENDING && expected <= limits.maxPending()) {
             return true;
         }
         if (pending > limits.maxPending()) {
             link.loop().run(this::cutOff);
             return false;
         }
-        if (pending > limits.maxPending() / 4 * 3) {
-            if (!limits.stallFastProducers()) {
-                return false;
-            }
-            batch.askToStall(OutboundLink.LONG_STALL_NANOS);
-        } else if (limits.stallFastProducers()) {
-            batch.askToStall(SOFT_STALL_NANOS);
+        long nearlyFull = limits.maxPending() / 4 * 3;
+        if (!limits.stallFastProducers()) {
+            return pending < SOFT_PENDING || pending <= nearlyFull;
         }
+        batch.askToStall(expected > nearlyFull ? OutboundLink.LONG_STALL_NANOS : SOFT_STALL_NANOS);
         return true;
     }
 
     /** Whether the peer is so far from its limits that the largest reads of many publishers cannot reach them. */
     boolean isShort(long stagedBytes) {
-        return queue.pendingBytes() + stagedBytes < SOFT_PENDING / 2
+        return queue.pendingBytes() + queue.inTransitBytes() + stagedBytes < SOFT_PENDING / 2
                 && link.limits().maxPending() >= AMPLE_MAX_PENDING;
     }
 

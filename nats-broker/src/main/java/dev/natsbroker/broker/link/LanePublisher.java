@@ -17,7 +17,7 @@ public final class LanePublisher implements AccountPublishers {
     /** Creates a publisher for a new thread, and registers it with {@code threads}. */
     public LanePublisher(PublishingThreads threads, RandomGenerator random) {
         CrossLoopDelivery crossLoop = threads.add();
-        this.batch = new DeliveryBatch(crossLoop.number(), crossLoop::send);
+        this.batch = new DeliveryBatch(crossLoop.number(), crossLoop::wakeLoops);
         this.router = new Router(batch, random);
     }
 

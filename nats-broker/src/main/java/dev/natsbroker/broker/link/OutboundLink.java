@@ -125,7 +125,7 @@ public final class OutboundLink implements BatchedOutput {
     @Override
     public void flush(DeliveryBatch batch) {
         if (batch != loop.batch()) {
-            loop.publishingThreads().crossLoop(batch.index()).add(this, remote.at(batch.index()));
+            loop.publishingThreads().crossLoop(batch.index()).add(this, remote.at(batch.index()), batch.gate());
             return;
         }
         enqueueAnnouncements();
@@ -139,6 +139,11 @@ public final class OutboundLink implements BatchedOutput {
         flushQueue();
     }
 
+    /** Counts bytes that the calling thread has queued for the link's loop. */
+    void expect(long bytes) {
+        queue.addInTransit(bytes);
+    }
+
     // ---- called by the loop ----
 
     /** The loop's own staging buffer for this peer. */
@@ -147,12 +152,12 @@ public final class OutboundLink implements BatchedOutput {
         return staged;
     }
 
-    /** Accepts the chunks that another thread has staged. */
+    /** Accepts the chunks that another thread has staged; {@link #flushQueue} writes them. */
     void take(@Nullable Chunk chunks, long bytes, long takenMessages, long takenMessageBytes) {
         enqueueAnnouncements();
         count(takenMessages, takenMessageBytes);
         queue.enqueue(chunks, bytes);
-        flushQueue();
+        queue.addInTransit(-bytes);
     }
 
     /** Sends the pending announcements, even if there is no message. */

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.link;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop; {@link #pendingBytes()} and {@link #heldBytes()} may be read by any thread.
  */
 final class OutboundQueue {
+    private static final AtomicLongFieldUpdater<OutboundQueue> IN_TRANSIT =
+            AtomicLongFieldUpdater.newUpdater(OutboundQueue.class, "inTransitBytes");
+
     private @Nullable Chunk first;
     private @Nullable Chunk last;
     private long queuedBytes;
@@ -19,6 +23,8 @@ final class OutboundQueue {
     private volatile long pendingBytes;
     /** The memory that all pending bytes occupy; chunks need not be full. */
     private volatile long heldBytes;
+
+    private volatile long inTransitBytes;
 
     private long queuedCapacity;
     private final OutboundLink link;
@@ -171,6 +177,16 @@ final class OutboundQueue {
     /** The bytes pending here and in the socket's buffer. Any thread; other threads may see a slightly stale value. */
     long pendingBytes() {
         return pendingBytes;
+    }
+
+    /** The bytes that other threads have flushed, and that the loop has not taken yet. Any thread. */
+    long inTransitBytes() {
+        return inTransitBytes;
+    }
+
+    /** Any thread. */
+    void addInTransit(long bytes) {
+        IN_TRANSIT.addAndGet(this, bytes);
     }
 
     /** Discards all queued chunks. */

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.message;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ public final class DeliveryBatch {
     private final Runnable crossLoop;
     private final List<BatchedOutput> touched = new ArrayList<>();
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
+    private final Deque<Runnable> afterGate = new ArrayDeque<>();
+    private FlushGate gate = new FlushGate();
     private long stallNanos;
     private long denials;
     private @Nullable String sizeDenial;
@@ -27,7 +31,7 @@ public final class DeliveryBatch {
     /**
      * Creates the batch of the thread {@code index}; indexes are unique within a broker and start at 0.
      *
-     * @param crossLoop hands the flushed output for receivers on other threads to those threads
+     * @param crossLoop wakes the event loops for which a flush has queued output
      */
     public DeliveryBatch(int index, Runnable crossLoop) {
         this.index = index;
@@ -78,11 +82,45 @@ public final class DeliveryBatch {
      * flight to all receivers.
      */
     public void flush() {
-        if (!touchedElsewhere.isEmpty()) {
+        do {
+            if (!touchedElsewhere.isEmpty()) {
+                flushElsewhere();
+            }
+            flushAll(touched);
+        } while (!touchedElsewhere.isEmpty());
+    }
+
+    /** Queues the output for all other threads, and only then lets them have it. */
+    private void flushElsewhere() {
+        FlushGate next = new FlushGate();
+        try {
             flushAll(touchedElsewhere);
+        } finally { // a lane would wait at a closed gate for ever
+            gate.open();
+            gate = next;
             crossLoop.run();
+            for (Runnable task = afterGate.poll(); task != null; task = afterGate.poll()) {
+                task.run();
+            }
         }
-        flushAll(touched);
+    }
+
+    /** The gate of what is being queued for other threads. For a receiver that was {@linkplain #touchElsewhere touched elsewhere}, in its flush. */
+    public FlushGate gate() {
+        return gate;
+    }
+
+    /**
+     * Runs {@code wakeUp} once the {@link #gate} is open.
+     *
+     * @param worksHere whether it does the receiver's work on this thread; it then runs last, so that no other thread waits for it
+     */
+    public void afterGate(Runnable wakeUp, boolean worksHere) {
+        if (worksHere) {
+            afterGate.addLast(wakeUp);
+        } else {
+            afterGate.addFirst(wakeUp);
+        }
     }
 
     /** A flush may touch further receivers (a closing connection announces itself): they are flushed, too. */
