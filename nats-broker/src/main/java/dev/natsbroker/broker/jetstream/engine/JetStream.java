@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.journal.JournalBudget;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LocalJournals;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
@@ -105,7 +106,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                         root.journal(),
                         journal.withSyncPolicy(policy),
                         setup.storage().sync(),
-                        reserve));
+                        reserve,
+                        new JournalBudget(setup.disk(), journal, lanes.size())));
         JournalRestart.Parts parts =
                 new JournalRestart.Parts(setup, root, stores, logs, accounts.values(), unwrittenMax);
         this.maintenance = new LaneMaintenance(

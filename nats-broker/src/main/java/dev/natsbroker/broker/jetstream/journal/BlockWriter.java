@@ -15,10 +15,13 @@ final class BlockWriter {
     /** The most that may be buffered while waiting for disk space: the largest entry, and many small ones. */
     private static final int GATHERED_BYTES_MAX = 2 * BlockFormat.ENTRY_BYTES_MAX;
 
+    private static final ByteBuffer NO_BUFFER = ByteBuffer.allocateDirect(0);
+
     private final int usualBytes;
     private final int pageBytes;
-    private final byte[] zeros;
-    private ByteBuffer buffer;
+    private final BlockBuffers buffers;
+    private final ByteBuffer zeros;
+    private ByteBuffer buffer = NO_BUFFER;
     private int capacity;
     private final CRC32C crc = new CRC32C();
     private int count;
@@ -32,17 +35,21 @@ final class BlockWriter {
     private long offset;
     private long position;
 
-    BlockWriter(int blockBytes, int pageBytes) {
-        this.pageBytes = pageBytes;
-        zeros = new byte[pageBytes];
+    BlockWriter(int blockBytes, BlockBuffers buffers) {
+        this.buffers = buffers;
+        pageBytes = buffers.pageBytes();
+        zeros = buffers.zeros();
         usualBytes = blockBytes;
         capacity = blockBytes;
-        buffer = allocate(blockBytes);
     }
 
-    /** Has a page more, for the padding of a block that begins within a page. */
-    private ByteBuffer allocate(int bytes) {
-        return BlockFormat.allocatePages(bytes + pageBytes, pageBytes);
+    /** Has the buffer hold a block of this size. It may fail for lack of memory: nothing has changed then. */
+    private void ensureBuffer(int blockBytes) {
+        if (!buffers.suffices(buffer, blockBytes)) {
+            ByteBuffer larger = buffers.take(blockBytes).put(0, buffer, 0, Math.min(end, buffer.capacity()));
+            buffers.giveBack(buffer);
+            buffer = larger;
+        }
     }
 
     boolean isEmpty() {
@@ -75,9 +82,7 @@ final class BlockWriter {
     /** Fills an empty block with the stub of another, whose records {@code stubs} has just moved. */
     void putStubOf(BlockWriter original, StubWriter stubs, int length) {
         capacity = Math.max(capacity, end + length);
-        if (capacity + pageBytes > buffer.capacity()) {
-            buffer = allocate(capacity);
-        }
+        ensureBuffer(end + length);
         stubs.write(original.entries(), buffer.slice(end, length));
         end += length;
         count = original.count;
@@ -100,9 +105,7 @@ final class BlockWriter {
             return false;
         }
         int wanted = (int) Math.min(GATHERED_BYTES_MAX, Math.max(needed, capacity * 2L));
-        if (wanted + pageBytes > buffer.capacity()) {
-            buffer = allocate(wanted).put(0, buffer, 0, end); // may fail: nothing has changed then
-        }
+        ensureBuffer(wanted);
         capacity = wanted;
         return true;
     }
@@ -110,7 +113,7 @@ final class BlockWriter {
     /** Makes room for just one more entry, so that the next finds the block full again; false if it has thrice its usual size. */
     boolean extendFor(int entryLength) {
         int needed = end + BlockFormat.ENTRY_HEADER_BYTES + entryLength;
-        if (end > 3L * usualBytes || (needed + pageBytes > buffer.capacity() && !growFor(entryLength))) {
+        if (end > 3L * usualBytes || (!buffers.suffices(buffer, needed) && !growFor(entryLength))) {
             return false;
         }
         capacity = needed;
@@ -127,7 +130,10 @@ final class BlockWriter {
         if (!fits(bytes) && !growFor(bytes)) {
             return false;
         }
-        buffer.put(end, later.buffer, BlockFormat.BLOCK_HEADER_BYTES, bytes);
+        if (bytes > 0) {
+            ensureBuffer(end + bytes);
+            buffer.put(end, later.buffer, BlockFormat.BLOCK_HEADER_BYTES, bytes);
+        }
         end += bytes;
         count += later.count;
         longestEntry = Math.max(longestEntry, later.longestEntry);
@@ -136,6 +142,7 @@ final class BlockWriter {
 
     /** Adds an entry, which has to fit. */
     void add(long asset, byte type, byte[] bytes, int from, int length) {
+        ensureBuffer(end + BlockFormat.ENTRY_HEADER_BYTES + length);
         buffer.putInt(end, length);
         buffer.put(end + BlockFormat.ENTRY_TYPE, type);
         buffer.putLong(end + BlockFormat.ENTRY_ASSET, asset);
@@ -169,11 +176,6 @@ final class BlockWriter {
     /** The position after its last entry. */
     long endPosition() {
         return position + entryBytes();
-    }
-
-    /** The capacity of the buffer. */
-    int bufferBytes() {
-        return buffer.capacity();
     }
 
     /**
@@ -211,8 +213,10 @@ final class BlockWriter {
         }
     }
 
-    /** Discards the entries but keeps the buffer. */
+    /** Discards the entries, and returns the buffer. */
     void clear() {
+        buffers.giveBack(buffer);
+        buffer = NO_BUFFER;
         count = 0;
         longestEntry = 0;
         originalBytes = 0;

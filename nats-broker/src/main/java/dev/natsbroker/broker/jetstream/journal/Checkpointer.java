@@ -235,7 +235,7 @@ final class Checkpointer {
 
     /** See {@link JournaledAsset#limitExcess}. */
     boolean limitExcess() {
-        return JournaledAsset.limitExcess(assets, setup.options().fileBytes() / 2);
+        return setup.share().limitExcess(assets);
     }
 
     /** Stops the running checkpoint after its current step; from then on the assets' files belong to the next recovery. */

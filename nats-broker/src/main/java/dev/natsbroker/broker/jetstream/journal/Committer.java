@@ -151,6 +151,12 @@ final class Committer {
         commit(true);
     }
 
+    /** Like {@link #checkpoint}, but without hurry, as when a file is full. */
+    void checkpointAsUsual() {
+        checkpointDue = true;
+        commit(false);
+    }
+
     /** Retries a checkpoint that found no space, after the retry delay. */
     void checkpointLater() {
         if (!status.isClosing()) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Turns the files that a checkpoint has released into spares, and deletes their blob files, in the background. Owned by the lane. */
 final class FileRecycler {
@@ -27,7 +28,11 @@ final class FileRecycler {
     void recycle(List<JournalFile> released) {
         if (!released.isEmpty()) {
             boolean full = space.isFull();
-            retire(released, files.sparesWanted(full), full ? Preallocation.ahead(setup.options()) : Long.MAX_VALUE);
+            JournalBudget.Share share = setup.share();
+            retire(
+                    released,
+                    files.sparesWanted(full),
+                    file -> full ? share.zerosAhead(0) : share.spareBytes(file.offset()));
         }
         if (!files.blobs().isEmpty()) {
             releaseBlobs(files.releasedTo());
@@ -53,16 +58,21 @@ final class FileRecycler {
 
     /** Deletes the spares that may hold erased messages. */
     void dropErased() {
-        delete(files.takeErasedSpares());
+        delete(files.takeSpares(files::isErased));
+    }
+
+    /** Deletes the spares that are left from a time when the journal was busier. */
+    void dropLarge() {
+        delete(files.takeSpares(spare -> !setup.share().isSmall(spare.spaceBytes() / 2)));
     }
 
     private void delete(List<JournalFile> spares) {
         if (!spares.isEmpty()) {
-            retire(spares, 0, 0);
+            retire(spares, 0, any -> 0);
         }
     }
 
-    private void retire(List<JournalFile> released, int wanted, long most) {
+    private void retire(List<JournalFile> released, int wanted, ToLongFunction<JournalFile> most) {
         running++;
         setup.sync().executeLater(() -> {
             try {

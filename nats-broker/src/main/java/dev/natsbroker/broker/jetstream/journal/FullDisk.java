@@ -88,7 +88,7 @@ final class FullDisk {
     /** Small entries still fit into the preallocated space; a checkpoint lets them reuse it. */
     private void expediteIfSpaceIsShort() {
         JournalFile current = files.current();
-        long ahead = Preallocation.ahead(setup.options());
+        long ahead = setup.share().zerosAhead(0);
         if (!hurried && current != null && current.writtenTo() - current.offset() < ahead / 2) {
             hurried = true;
             setup.lane().execute(() -> {

@@ -12,16 +12,10 @@ import java.util.function.LongConsumer;
  * only {@link #force} runs on the sync thread, on the lists that were handed to it.
  */
 final class GroupCommit {
-    /** The total buffer memory retained for reuse. */
-    private static final int SPARE_BYTES_MAX = 16 << 20;
-    /** A larger buffer is not reused. */
-    private static final int SPARE_BYTES = 4 << 20;
-
     private final JournalSetup setup;
     private final JournalStatus status;
     private final BlobFiles blobs;
     private final LongConsumer onForced;
-    private final int pageBytes;
     private final Runnable force = this::force;
     private final Runnable forceDone = this::forceDone;
     private final List<BlockWriter> spares = new ArrayList<>();
@@ -34,7 +28,6 @@ final class GroupCommit {
     private long forced;
     private boolean running;
     private boolean lacksSpace;
-    private int spareBytes;
     private long syncs;
     private long syncNanos;
     private long longestSyncNanos;
@@ -47,7 +40,6 @@ final class GroupCommit {
 
     /** @param onForced gets the synced position at the end of each sync, unless the journal has failed */
     GroupCommit(JournalSetup setup, JournalStatus status, LongConsumer onForced, long position, JournalFiles files) {
-        this.pageBytes = files.pageBytes();
         this.blobs = files.blobs();
         this.setup = setup;
         this.status = status;
@@ -111,21 +103,17 @@ final class GroupCommit {
         written(file, position);
     }
 
-    /** A buffer for the next block. */
+    /** An empty block. */
     BlockWriter nextBlock() {
-        if (spares.isEmpty()) {
-            return new BlockWriter(setup.options().blockBytes(), pageBytes);
-        }
-        BlockWriter spare = spares.remove(spares.size() - 1);
-        spareBytes -= spare.bufferBytes();
-        return spare;
+        return spares.isEmpty()
+                ? new BlockWriter(setup.options().blockBytes(), setup.share().buffers())
+                : spares.remove(spares.size() - 1);
     }
 
     /** Returns a block from {@link #nextBlock} that is not needed any more. */
     void giveBack(BlockWriter unused) {
         unused.clear();
         spares.add(unused);
-        spareBytes += unused.bufferBytes();
     }
 
     private void touch(JournalFile file) {
@@ -222,26 +210,11 @@ final class GroupCommit {
         onForced.accept(forced);
     }
 
-    /** Clears blocks and pools them for reuse, unless they are too many or too large. */
+    /** Gives back these blocks, and empties the list. */
     void reuse(List<BlockWriter> blocks) {
         for (int i = 0; i < blocks.size(); i++) {
-            BlockWriter block = blocks.get(i);
-            int bytes = block.bufferBytes();
-            if (bytes <= SPARE_BYTES && spareBytes + bytes <= SPARE_BYTES_MAX) {
-                block.clear();
-                spares.add(block);
-                spareBytes += bytes;
-            }
+            giveBack(blocks.get(i));
         }
         blocks.clear();
-    }
-
-    /** The buffer to use after one that the lane has written: the same one, unless it is not worth keeping. */
-    BlockWriter after(BlockWriter written) {
-        if (written.bufferBytes() > SPARE_BYTES) {
-            return nextBlock();
-        }
-        written.clear();
-        return written;
     }
 }

@@ -21,13 +21,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link FullDiskCheckpoint}), and {@link #isFull} asks the caller to reject more meanwhile.
  */
 public final class Journal implements SharedLog {
-    /** The maximum of unsynced bytes in memory before the journal is overloaded. */
-    private static final long UNFORCED_BYTES_MAX = 32 << 20;
-
     private static final Duration RECLAIM_DELAY = Duration.ofSeconds(10);
-
-    /** The space that is worth a checkpoint of its own, as a part of a journal file. */
-    private static final int RECLAIM_PART = 8;
 
     private final JournalSetup setup;
     private final JournalStatus status;
@@ -51,7 +45,7 @@ public final class Journal implements SharedLog {
         files = new JournalFiles(disk, directory, setup, start);
         group = new GroupCommit(setup, status, this::onForced, start, files);
         Preallocation preallocation = new Preallocation(setup, status, files, this::onPreallocationRejected);
-        pendingBlock = new PendingBlock(files, group, preallocation, start);
+        pendingBlock = new PendingBlock(files, group, preallocation, setup.share(), start);
         space = new SpaceStatus(setup.reserve(), preallocation, setup.listener());
         recycler = new FileRecycler(setup, status, files, space, this::onRecycled);
         checkpointer = new Checkpointer(setup, status, files, pendingBlock, space, this::onCheckpointEnded);
@@ -78,6 +72,8 @@ public final class Journal implements SharedLog {
         Journal journal = new Journal(disk, directory, startPosition, setup);
         journal.files.requireRecovered();
         journal.files.markCheckpoint(startPosition);
+        Runnable endRound = journal::endRound;
+        setup.share().atEndOfRound(() -> setup.lane().execute(endRound));
         return journal;
     }
 
@@ -190,7 +186,8 @@ public final class Journal implements SharedLog {
      */
     @Override
     public boolean isOverloaded() {
-        boolean waitsInMemory = !committer.hasSyncInterval() && position() - group.forced() > UNFORCED_BYTES_MAX;
+        boolean waitsInMemory =
+                !committer.hasSyncInterval() && setup.share().hasTooMuchUnforced(position() - group.forced());
         return isFull() || waitsInMemory || files.inUseCount() > setup.options().filesMax();
     }
 
@@ -232,9 +229,22 @@ public final class Journal implements SharedLog {
     private void reclaimSpace() {
         if (status.isActive()
                 && !checkpointer.isRunning()
-                && (checkpointer.reclaimableBytes() >= setup.options().fileBytes() / RECLAIM_PART
-                        || checkpointer.limitExcess())) {
+                && (setup.share().isWorthReclaiming(checkpointer.reclaimableBytes()) || checkpointer.limitExcess())) {
             committer.checkpoint();
+        }
+    }
+
+    /** See {@link JournalBudget}. On a full disk the files stay, because their space is preallocated. */
+    private void endRound() {
+        if (!status.isActive() || isFull()) {
+            return;
+        }
+        JournalFile current = files.current();
+        if (current == null || setup.share().isSmall(current.spaceBytes())) {
+            recycler.dropLarge();
+        } else if (!current.isEnded()) {
+            current.end();
+            committer.checkpointAsUsual();
         }
     }
 

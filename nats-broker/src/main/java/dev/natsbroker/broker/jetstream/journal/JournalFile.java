@@ -39,6 +39,7 @@ final class JournalFile {
     private long zeroingFrom;
     private long zeroingTo;
     private boolean touched;
+    private boolean isEnded;
 
     /** Owned by the sync thread: whether the file's current name is durable. */
     private boolean nameForced;
@@ -93,6 +94,7 @@ final class JournalFile {
         capacity = nextCapacity;
         offset = BlockFormat.FILE_HEADER_BYTES;
         bytesInBlobs = 0;
+        isEnded = false;
         nameForced = false;
         disk.open(path.resolveSibling(id.name(BlockFormat.BEGUN))).close();
         writtenTo = Math.max(writtenTo, alignUp(BlockFormat.FILE_HEADER_BYTES, true));
@@ -113,6 +115,25 @@ final class JournalFile {
     /** The offset up to which the file has ever been written. */
     long writtenTo() {
         return writtenTo;
+    }
+
+    /** How much of its capacity is used. */
+    long usedBytes() {
+        return offset + bytesInBlobs;
+    }
+
+    /** The space that it takes, with what its blocks have in blob files. */
+    long spaceBytes() {
+        return writtenTo + bytesInBlobs;
+    }
+
+    /** Whether it takes no more blocks, although it is not full. */
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    void end() {
+        isEnded = true;
     }
 
     /** Whether it may hold entries before {@code position}, if only as the remains of an earlier use. */
@@ -142,7 +163,7 @@ final class JournalFile {
         if (offset < zeroingTo && offset + blockBytes > zeroingFrom) {
             offset = zeroingTo;
         }
-        return offset + bytesInBlobs + blockBytes <= capacity;
+        return usedBytes() + blockBytes <= capacity;
     }
 
     /** Whether a running sync or preallocation is writing with direct I/O. */
@@ -285,6 +306,7 @@ final class JournalFile {
     /** Called once the file is a spare: planned writes may have run out of space, or been truncated. */
     void retired() {
         writtenTo = Math.min(writtenTo, alignUp(allocated, true));
+        bytesInBlobs = 0;
     }
 
     /** On the sync thread, or after it has terminated. */

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a lane's journal: those in use, the last of which is written, and the spares. Owned by the lane. */
@@ -89,11 +91,16 @@ final class JournalFiles {
         return file.mayHoldEntriesBefore(erasedBefore);
     }
 
-    /** Removes the spares that are {@linkplain #isErased erased}. */
-    List<JournalFile> takeErasedSpares() {
-        List<JournalFile> erased = spares.stream().filter(this::isErased).toList();
-        spares.removeAll(erased);
-        return erased;
+    /** Whether the next block may go into {@code file}, if it fits. */
+    boolean takesBlocks(JournalFile file) {
+        return !file.isEnded() && !isErased(file);
+    }
+
+    /** Removes the spares that are {@code unwanted}. */
+    List<JournalFile> takeSpares(Predicate<JournalFile> unwanted) {
+        List<JournalFile> taken = spares.stream().filter(unwanted).toList();
+        spares.removeAll(taken);
+        return taken;
     }
 
     /** The file that is written; null before the first block and after everything was retired. */
@@ -106,11 +113,6 @@ final class JournalFiles {
     boolean areWrittenPastCache(boolean forceRuns) {
         JournalFile current = current();
         return current != null && current.isWrittenPastCache(forceRuns);
-    }
-
-    /** The unit of direct I/O. */
-    int pageBytes() {
-        return BlockFormat.pageBytes(disk);
     }
 
     /** The path of a file in use that leads to it no longer, or null. */
@@ -157,14 +159,14 @@ final class JournalFiles {
         return file;
     }
 
-    /** Releases the files that end at or before {@code position}, and the one that is being written only if {@code all} or it is erased. */
+    /** Releases the files that end at or before {@code position}, and the one that is being written only if {@code all} or it takes no more blocks. */
     List<JournalFile> release(long position, boolean all) {
         endBlobsIfErased();
         List<JournalFile> released = new ArrayList<>();
         JournalFile last = inUse.peekLast();
         for (Iterator<JournalFile> files = inUse.iterator(); files.hasNext(); ) {
             JournalFile file = files.next();
-            if (file.endPosition() <= position && (all || file != last || isErased(file))) {
+            if (file.endPosition() <= position && (all || file != last || !takesBlocks(file))) {
                 files.remove();
                 released.add(file);
                 releasedTo = Math.max(releasedTo, file.endPosition());
@@ -198,13 +200,14 @@ final class JournalFiles {
      *
      * @param most how many bytes of a spare are kept
      */
-    List<JournalFile> retire(List<JournalFile> released, int wanted, long most) throws IOException {
+    List<JournalFile> retire(List<JournalFile> released, int wanted, ToLongFunction<JournalFile> most)
+            throws IOException {
         List<JournalFile> kept = new ArrayList<>();
         for (JournalFile file : released) {
             if (kept.size() < wanted
                     && file.capacity() == options.fileBytes()
                     && !isErased(file)
-                    && file.retire(most)) {
+                    && file.retire(most.applyAsLong(file))) {
                 kept.add(file);
             } else {
                 file.delete();

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
  * @param listener is notified on the lane
  * @param reserve deleted when the disk is full
  * @param salts a random number for each use of a file
+ * @param share its part of the space and memory that the journals of the store have together
  */
 record JournalSetup(
         JournalOptions options,
@@ -18,4 +19,5 @@ record JournalSetup(
         SyncExecutor sync,
         LogListener listener,
         SpaceReserve reserve,
-        LongSupplier salts) {}
+        LongSupplier salts,
+        JournalBudget.Share share) {}

@@ -14,9 +14,15 @@ import java.util.function.IntFunction;
  * @param options the sizes of the journals
  * @param sync runs the blocking disk I/O of the lane with a number
  * @param reserve released when the disk is full
+ * @param budget the space and memory of all of them
  */
 public record LocalJournals(
-        Disk disk, Path directory, JournalOptions options, IntFunction<SyncExecutor> sync, SpaceReserve reserve)
+        Disk disk,
+        Path directory,
+        JournalOptions options,
+        IntFunction<SyncExecutor> sync,
+        SpaceReserve reserve,
+        JournalBudget budget)
         implements LogSource {
 
     private static final SecureRandom SALTS = new SecureRandom();
@@ -38,7 +44,8 @@ public record LocalJournals(
     @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener)
             throws IOException {
-        JournalSetup setup = new JournalSetup(options, owner, sync.apply(lane), listener, reserve, SALTS::nextLong);
+        JournalSetup setup = new JournalSetup(
+                options, owner, sync.apply(lane), listener, reserve, SALTS::nextLong, budget.shareOf(lane));
         return Journal.open(disk, directoryOf(lane), startPosition, setup);
     }
 }

@@ -17,6 +17,7 @@ final class PendingBlock {
     private final JournalFiles files;
     private final GroupCommit group;
     private final Preallocation preallocation;
+    private final JournalBudget.Share share;
     private final StubWriter stubs;
     private int blocksUntilZeros;
     private BlockWriter block;
@@ -26,10 +27,16 @@ final class PendingBlock {
     private boolean fileFull;
     private long position;
 
-    PendingBlock(JournalFiles files, GroupCommit group, Preallocation preallocation, long position) {
+    PendingBlock(
+            JournalFiles files,
+            GroupCommit group,
+            Preallocation preallocation,
+            JournalBudget.Share share,
+            long position) {
         this.files = files;
         this.group = group;
         this.preallocation = preallocation;
+        this.share = share;
         this.stubs = new StubWriter(files.blobs(), 0);
         this.block = group.nextBlock();
         this.position = position;
@@ -108,7 +115,7 @@ final class PendingBlock {
     void passOn() throws IOException {
         if (!block.isEmpty()) {
             BlockWriter stub = stubOfBlock();
-            BlockWriter other = stub == null ? group.nextBlock() : stub; // first: there may be no memory for it
+            BlockWriter other = stub == null ? group.nextBlock() : stub;
             BlockWriter stored = stub == null ? block : stub;
             JournalFile file;
             try {
@@ -119,7 +126,11 @@ final class PendingBlock {
             }
             group.add(stored, file, position);
             advance(stored, file, true);
-            block = stub == null ? other : group.after(block);
+            if (stub == null) {
+                block = other;
+            } else {
+                block.clear();
+            }
         }
     }
 
@@ -138,7 +149,7 @@ final class PendingBlock {
                     group.giveBack(stub);
                 }
             }
-            block = group.after(block);
+            block.clear();
         }
     }
 
@@ -164,11 +175,12 @@ final class PendingBlock {
 
     private JournalFile fileFor(int bytes, boolean through) throws IOException {
         JournalFile current = files.current();
-        if (current != null && !files.isErased(current)) {
+        if (current != null && files.takesBlocks(current)) {
             if (current.ensureCapacity(bytes, through)) {
                 return current;
             }
             fileFull = true;
+            share.filledFile();
         }
         JournalFile next = files.next(bytes, group.placed());
         next.ensureCapacity(bytes, through);
@@ -176,7 +188,9 @@ final class PendingBlock {
     }
 
     private void advance(BlockWriter stored, JournalFile file, boolean through) {
+        long before = file.usedBytes();
         file.advance(stored, through, position);
+        share.placed(file.usedBytes() - before);
         blocksUntilZeros = stored.isStub() ? BLOCKS_WITHOUT_ZEROS : Math.max(0, blocksUntilZeros - 1);
         if (blocksUntilZeros == 0) {
             preallocation.keep(file);

@@ -8,15 +8,10 @@ import java.nio.ByteBuffer;
  * write. Owned by the lane.
  */
 final class Preallocation {
-    private static final int CHUNKS = 4;
-    /** How much is written with one call. */
-    private static final int ONE_WRITE = 256 << 10;
-
     private final JournalSetup setup;
     private final JournalStatus status;
     private final JournalFiles files;
     private final Runnable onRejected;
-    private final int chunkBytes;
     private final ByteBuffer zeros;
     private boolean refused;
 
@@ -26,13 +21,7 @@ final class Preallocation {
         this.status = status;
         this.files = files;
         this.onRejected = onRejected;
-        chunkBytes = setup.options().zeroChunkBytes();
-        zeros = BlockFormat.allocatePages(Math.min(chunkBytes, ONE_WRITE), files.pageBytes());
-    }
-
-    /** How much preallocated space is kept after the blocks. */
-    static long ahead(JournalOptions options) {
-        return (long) options.zeroChunkBytes() * CHUNKS;
+        zeros = setup.share().buffers().zeros();
     }
 
     /** Whether the last chunk found no space, or there is none for it. */
@@ -56,7 +45,8 @@ final class Preallocation {
 
     /** Schedules the next chunk of {@code file} if little preallocated space is left. */
     void keep(JournalFile file) {
-        if (!refused && file.planZeros(chunkBytes, ahead(setup.options()))) {
+        long ahead = setup.share().zerosAhead(file.offset());
+        if (!refused && file.planZeros(ahead / JournalBudget.CHUNKS, ahead)) {
             setup.sync().executeLater(() -> write(file));
         }
     }

@@ -74,7 +74,14 @@ final class JournalRig {
                 disk,
                 directory,
                 recovery.startPosition(),
-                new JournalSetup(options, owner, sync, owner, reserve, salts::nextLong));
+                new JournalSetup(
+                        options,
+                        owner,
+                        sync,
+                        owner,
+                        reserve,
+                        salts::nextLong,
+                        new JournalBudget(disk, options, 1).shareOf(0)));
     }
 
     /** Appends the next number to an asset. */

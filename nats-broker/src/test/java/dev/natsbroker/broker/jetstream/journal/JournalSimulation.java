@@ -39,6 +39,7 @@ final class JournalSimulation {
 
     private final Random random;
     private final boolean always;
+    private final boolean sharesBudget;
     private final JournalOptions options;
     private SimulatedDisk disk;
     private SteppedSync sync = new SteppedSync();
@@ -51,7 +52,9 @@ final class JournalSimulation {
     private long next;
     private long highest;
 
-    JournalSimulation(long seed) throws IOException {
+    /** @param sharesBudget whether the lanes end their files in rounds, or each only when its own is full */
+    JournalSimulation(long seed, boolean sharesBudget) throws IOException {
+        this.sharesBudget = sharesBudget;
         random = new Random(seed);
         always = random.nextInt(4) != 0;
         int fileBytes = 4096 << random.nextInt(3);
@@ -161,6 +164,7 @@ final class JournalSimulation {
         SpaceReserve reserve = new SpaceReserve(disk, JournalRig.STORE.resolve("reserve"), options.reserveBytes());
         reserve.giveUp();
         reserve.restore();
+        JournalBudget budget = new JournalBudget(disk, options, count);
         List<LaneState> opened = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             LaneState state = new LaneState();
@@ -168,7 +172,14 @@ final class JournalSimulation {
                     disk,
                     lane(i),
                     recovery.startPosition(),
-                    new JournalSetup(options, state.lane, sync, state.lane, reserve, random::nextLong));
+                    new JournalSetup(
+                            options,
+                            state.lane,
+                            sync,
+                            state.lane,
+                            reserve,
+                            random::nextLong,
+                            sharesBudget ? budget.shareOf(i) : new JournalBudget(disk, options, 1).shareOf(0)));
             state.start = recovery.startPosition();
             state.confirmed = state.start;
             opened.add(state);

@@ -6,6 +6,11 @@ import dev.natsbroker.broker.runtime.Sweep;
 class JournalSimulationTest {
     @Sweep(value = 60, first = 0)
     void shouldLoseNothingConfirmedAndInventNothing(long seed) throws Exception {
-        new JournalSimulation(seed).run();
+        new JournalSimulation(seed, false).run();
+    }
+
+    @Sweep(value = 60, first = 0)
+    void shouldLoseNothingConfirmedWhenTheLanesShareTheirSpace(long seed) throws Exception {
+        new JournalSimulation(seed, true).run();
     }
 }

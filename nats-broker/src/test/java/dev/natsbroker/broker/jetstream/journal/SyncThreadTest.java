@@ -154,7 +154,8 @@ class SyncThreadTest {
                             sync,
                             lane,
                             new SpaceReserve(Disk.system(), journals.resolveSibling("reserve"), 4096),
-                            new SplittableRandom(1)::nextLong));
+                            new SplittableRandom(1)::nextLong,
+                            new JournalBudget(Disk.system(), options, 1).shareOf(0)));
             end[0] = start + 1000 * (BlockFormat.ENTRY_HEADER_BYTES + 8L);
             for (int i = 0; i < 1000; i++) {
                 journal.append(1, (byte) 0, TestAsset.bytes(i, 8), 0, 8);
