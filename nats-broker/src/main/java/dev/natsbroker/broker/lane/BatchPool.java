@@ -3,7 +3,7 @@ package dev.natsbroker.broker.lane;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The reusable message batches of one publishing thread for one lane. Owned by that thread, except for {@link #giveBack}. */
+/** The reusable message batches of one publishing thread for one lane. Owned by that thread, except for {@link #giveBack} and {@link #dropSpares}. */
 final class BatchPool {
     private final LaneIntake intake;
     private @Nullable MessageBatch current;
@@ -47,7 +47,19 @@ final class BatchPool {
     /** Returns a batch that the lane has drained, for reuse. */
     void giveBack(MessageBatch messageBatch) {
         if (!spare.compareAndSet(null, messageBatch)) {
-            secondSpare.set(messageBatch);
+            drop(secondSpare.getAndSet(messageBatch));
+        }
+    }
+
+    /** Leaves the spare batches to the garbage collector. */
+    void dropSpares() {
+        drop(spare.getAndSet(null));
+        drop(secondSpare.getAndSet(null));
+    }
+
+    private static void drop(@Nullable MessageBatch messageBatch) {
+        if (messageBatch != null) {
+            messageBatch.drop();
         }
     }
 }

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.runtime.SharedQuota;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class LaneIntake implements BatchedOutput {
-    /** Publishers stall briefly when this many bytes are pending. */
+    /** Publishers stall briefly when this many bytes are pending, for all lanes of the group together. */
     private static final long STALL_BYTES = 16L << 20;
 
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -38,10 +39,15 @@ public final class LaneIntake implements BatchedOutput {
     /** How long publishers stall while the lane's downstream cannot keep up. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** The longest stall for the number of pending messages. It grows from half of their limit on. */
+    /** The longest stall for the number or the size of pending messages. It grows from half of their limit on. */
     private static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** For an intake that shares nothing: two batches of the largest size that is reused. */
+    private static final long KEPT_BYTES_ALONE = 3 << 20;
+
     private final Lane lane;
+    private final IntakeGroup group;
+    private final int numberInGroup;
     private final ServerLog log;
     private final PerThreadSlots<BatchPool> batchPools;
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -66,17 +72,18 @@ public final class LaneIntake implements BatchedOutput {
             long waitingMessagesMax,
             long waitingBytesMax,
             BiConsumer<LaneReceiver, Throwable> onFailure) {
-        this(lane, log, waitingMessagesMax, waitingBytesMax, onFailure, UnaryOperator.identity());
+        this(lane, log, waitingMessagesMax, waitingBytesMax, onFailure, UnaryOperator.identity(), groupOfOne());
     }
 
-    /** Creates an intake whose {@code interceptor} returns the replacement of each receiver. */
+    /** Creates an intake of {@code group}, whose {@code interceptor} returns the replacement of each receiver. */
     public LaneIntake(
             Lane lane,
             ServerLog log,
             long waitingMessagesMax,
             long waitingBytesMax,
             BiConsumer<LaneReceiver, Throwable> onFailure,
-            UnaryOperator<LaneReceiver> interceptor) {
+            UnaryOperator<LaneReceiver> interceptor,
+            IntakeGroup group) {
         this.lane = lane;
         this.log = log;
         this.batchPools = new PerThreadSlots<>(() -> new BatchPool(this));
@@ -84,6 +91,13 @@ public final class LaneIntake implements BatchedOutput {
         this.waitingBytesMax = waitingBytesMax;
         this.onFailure = onFailure;
         this.interceptor = interceptor;
+        this.group = group;
+        this.numberInGroup = group.add(this, waitingBytes::get);
+    }
+
+    /** The group for an intake that shares its limits with no other. */
+    public static IntakeGroup groupOfOne() {
+        return new IntakeGroup(1, KEPT_BYTES_ALONE);
     }
 
     /** Makes it share the heap with the other uses of {@code budget}. Without room, publishers stall: a rejection could lose a message. */
@@ -112,10 +126,25 @@ public final class LaneIntake implements BatchedOutput {
     public void flush(DeliveryBatch batch) {
         MessageBatch messageBatch = batchPools.at(batch.index()).close();
         if (messageBatch != null) {
-            waitingBytes.addAndGet(messageBatch.bytes());
+            stallForBytes(waitingBytes.getAndAdd(messageBatch.bytes()), batch);
             waitingMessages.addAndGet(messageBatch.count());
             messageBatch.submit(lane, batch);
         }
+    }
+
+    /** A lane on the publisher's own loop has no queue. On another thread it has to slow the publisher down before messages are rejected. */
+    private void stallForBytes(long bytes, DeliveryBatch batch) {
+        SharedQuota waiting = group.waiting();
+        if (waiting.isExceeded(numberInGroup, bytes, STALL_BYTES)) {
+            batch.askToStall(STALL_NANOS);
+        }
+        if (waiting.isExceeded(numberInGroup, 2 * bytes, waitingBytesMax)) {
+            batch.askToStall(stallBeyondHalf(bytes, waiting.allowedTo(numberInGroup, waitingBytesMax)));
+        }
+    }
+
+    private static long stallBeyondHalf(long amount, long limit) {
+        return (long) (FULL_NANOS * ((double) Math.min(2 * amount - limit, limit) / Math.max(1, limit)));
     }
 
     private void add(LaneReceiver receiver, Message message, boolean isAdmitted, DeliveryBatch batch) {
@@ -132,9 +161,7 @@ public final class LaneIntake implements BatchedOutput {
         }
         long messages = waitingMessages.get() + messageBatch.count();
         if (messages > waitingMessagesMax / 2 && !message.hasReply()) { // its publisher would not learn of a rejection
-            batch.askToStall(FULL_NANOS
-                    * Math.min(2 * messages - waitingMessagesMax, waitingMessagesMax)
-                    / Math.max(1, waitingMessagesMax));
+            batch.askToStall(stallBeyondHalf(messages, waitingMessagesMax));
         }
         boolean reject =
                 !isAdmitted || bytes + message.bodyLength() > waitingBytesMax || messages >= waitingMessagesMax;
@@ -154,6 +181,15 @@ public final class LaneIntake implements BatchedOutput {
         } catch (RuntimeException | Error e) {
             onFailure.accept(receiver, e);
         }
+    }
+
+    IntakeGroup group() {
+        return group;
+    }
+
+    /** Any thread. */
+    void dropSpares() {
+        batchPools.forEach(BatchPool::dropSpares);
     }
 
     /** Called on the lane. */

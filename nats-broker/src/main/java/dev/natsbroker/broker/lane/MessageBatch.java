@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * ownership moves with the batch.
  */
 final class MessageBatch implements Runnable {
-    private static final int FIRST_BYTES = 16 << 10;
-    private static final int FIRST_MESSAGES = 64;
+    private static final int FIRST_BYTES = 2 << 10;
+    private static final int FIRST_MESSAGES = 16;
     /** A batch that has grown beyond this size is not reused. */
     private static final int KEPT_BYTES_MAX = 1 << 20;
 
@@ -36,6 +36,9 @@ final class MessageBatch implements Runnable {
     private int[] fields = new int[FIRST_MESSAGES * FIELDS];
 
     private int count;
+
+    /** What it has added to the memory that its {@link IntakeGroup} keeps. */
+    private long countedBytes;
 
     /** Set before the batch enters the lane's mailbox. */
     private @Nullable FlushGate gate;
@@ -125,9 +128,23 @@ final class MessageBatch implements Runnable {
         count = 0;
         length = 0;
         intake.emptied(done, messages);
-        if (bytes.length <= KEPT_BYTES_MAX) {
+        if (bytes.length <= KEPT_BYTES_MAX && isCounted()) {
             batchPool.giveBack(this);
+        } else {
+            drop();
         }
+    }
+
+    /** Only a batch that has grown writes to the shared counter. */
+    private boolean isCounted() {
+        long more = bytes.length + (long) fields.length * Integer.BYTES - countedBytes;
+        countedBytes += more;
+        return more == 0 || intake.group().keep(more);
+    }
+
+    /** Called by its last owner if it is not reused. */
+    void drop() {
+        intake.group().dropped(countedBytes);
     }
 
     private void hand(int field) {

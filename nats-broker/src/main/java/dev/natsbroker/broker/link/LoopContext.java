@@ -66,7 +66,8 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         this.publishingThreads = publishingThreads;
         this.outboundMemory = outboundMemory;
         this.crossLoop = publishingThreads.add();
-        this.router = new Router(new DeliveryBatch(crossLoop.number(), crossLoop::wakeLoops), random, this::publishLater);
+        this.router =
+                new Router(new DeliveryBatch(crossLoop.number(), crossLoop::wakeLoops), random, this::publishLater);
         this.timers = new Timers(clock, new Timers.Wakeup() {
             @Override
             public void execute(Runnable task) {

@@ -5,6 +5,8 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -26,6 +28,9 @@ final class UnroutedMessages {
     /** The approximate memory of the objects that hold one message. */
     private static final int OVERHEAD_BYTES = 384;
 
+    /** Publishers are slowed down from this part of a limit on. */
+    private static final double STALL_FROM = 0.25;
+
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NOTHING = {};
@@ -36,6 +41,10 @@ final class UnroutedMessages {
     private final @Nullable Executor thread;
     private final Map<AwaitedSink, Queue<Waiting>> queues = new HashMap<>();
     private long bytes;
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.UNROUTED_MESSAGES, () -> bytes);
+
+    /** For all threads together. */
+    private final long totalMax = Math.max(BYTES_MAX, HeapPlan.UNROUTED_MESSAGES.limit());
 
     /** @param thread runs tasks on the router's thread; null if nothing is to wait */
     UnroutedMessages(Router router, @Nullable Executor thread) {
@@ -68,7 +77,12 @@ final class UnroutedMessages {
     }
 
     private boolean enqueue(AwaitedSink receiver, Message message, MatchCache matchCache, MessageSource source) {
-        if (thread == null || !receiver.isAwaited() || bytes + sizeOf(message) > BYTES_MAX) {
+        if (thread == null || !receiver.isAwaited()) {
+            return false;
+        }
+        allowance.countIn(matchCache.account().heap());
+        long ofOthers = allowance.heldByOthers();
+        if (bytes + sizeOf(message) > Math.min(BYTES_MAX, totalMax - ofOthers)) {
             return false;
         }
         if (queues.isEmpty()) {
@@ -82,8 +96,9 @@ final class UnroutedMessages {
         queues.computeIfAbsent(receiver, same -> new ArrayDeque<>())
                 .add(new Waiting(copy, matchCache, ofCopy, deadline));
         bytes += sizeOf(copy);
-        if (bytes > BYTES_MAX / 4 && receiver.stallsPublishers()) {
-            router.batch().askToStall(STALL_NANOS_MAX * bytes / BYTES_MAX);
+        double filled = Math.max((double) bytes / BYTES_MAX, (double) (bytes + ofOthers) / totalMax);
+        if (filled > STALL_FROM && receiver.stallsPublishers()) {
+            router.batch().askToStall((long) (STALL_NANOS_MAX * filled));
         }
         return true;
     }

@@ -44,6 +44,12 @@ public final class HeapAllowance {
         return fits;
     }
 
+    /** What the other holders of the same use have. */
+    public long heldByOthers() {
+        HeapBudget shared = budget;
+        return shared == null ? 0 : shared.heldBeside(this);
+    }
+
     /** The most that the holder may have now. */
     public long room() {
         HeapBudget shared = budget;

@@ -100,6 +100,18 @@ public final class HeapBudget {
         return Math.max(asking.use().assured(heapBytes) / alike, asking.use().sumMax(heapBytes) - others);
     }
 
+    /** What the other allowances of the same use hold. Allocates nothing. */
+    long heldBeside(HeapAllowance asking) {
+        long held = 0;
+        for (int i = 0; i < allowances.size(); i++) {
+            HeapAllowance other = allowances.get(i).get();
+            if (other != null && !other.equals(asking) && other.use() == asking.use()) {
+                held += other.held();
+            }
+        }
+        return held;
+    }
+
     /** Closes the largest connection if it holds more than {@code bytes}; returns whether its share is about to be free. */
     private boolean closeLargerThan(long bytes) {
         if (largestBytes <= bytes || closableTotal.get() < limit / NEGLIGIBLE_PART) {

@@ -14,16 +14,24 @@ public enum HeapPlan {
     KEY_INDEXES(3, true),
     SEGMENT_INDEXES(4, true),
     CACHED_RECEIVERS(8, true),
+    READ_CACHES(16, true),
     RESTORES(4, false),
     ATOMIC_BATCHES(8, false),
     API_REQUESTS(16, false),
-    /** The limit is that of one queue of a lane. */
+    UNROUTED_MESSAGES(16, false),
+    /** The limit is that of one queue of a lane; publishers are slowed down before all queues together reach it. */
     WAITING_PUBLISHES(8, false),
     /** The limit is that for the way to the event loops, and again for the wait for clients. */
     MQTT_DELIVERIES(8, false);
 
     /** The heap that an idle server needs. */
     private static final long IDLE_BYTES = 16L << 20;
+
+    /** A little less than the heap of a pod of 256 MiB. */
+    private static final long BYTES_FOR_EACH_LOOP = 96L << 20;
+
+    private static final long BYTES_FOR_EACH_LANE = 512L << 20;
+    private static final int LANES_OF_SMALL_HEAP = 3;
 
     private static final int ASSURED_PART = 16;
 
@@ -60,6 +68,21 @@ public enum HeapPlan {
 
     static long connectionCeiling(long heap) {
         return budgetLimit(heap) + heap / 10;
+    }
+
+    /** The most event loops that a server with this heap has by default. Each has buffers, caches and memory of the allocator for itself. */
+    public static int loopsMax(long heap) {
+        return (int) Math.max(1, heap / BYTES_FOR_EACH_LOOP);
+    }
+
+    /** The most lanes that a server with this heap has by default. Each syncs a log of its own, and a small pod has a small volume. */
+    public static int lanesMax(long heap) {
+        return (int) Math.max(LANES_OF_SMALL_HEAP, heap / BYTES_FOR_EACH_LANE);
+    }
+
+    /** For the batches in which messages reach the lanes, while they wait to be reused. */
+    public static long spareBatches() {
+        return ProcessMemory.heapMax() / 32;
     }
 
     /** For the names and subscriptions of closed clients. */

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import dev.natsbroker.broker.lane.IntakeGroup;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.lane.LaneHost;
@@ -15,6 +16,7 @@ import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.MemoryWatch;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +48,14 @@ public record LaneFactory(
 
     List<LaneResources> lanes() {
         List<LaneResources> lanes = new ArrayList<>();
+        IntakeGroup intakes = new IntakeGroup(publishers.size(), HeapPlan.spareBatches());
         for (int i = 0; i < publishers.size(); i++) {
             Lane lane = options.lanes() > 0 ? lane("nats-js-" + i) : hosted("nats-js-" + i, hosts.get(i));
             // Java 17 finds generators by name through the thread's class loader, and not with every loader.
             RandomGenerator own = new SplittableRandom(random.nextLong());
-            StreamServices shared = new StreamServices(lane, intake(lane), commitsOf(lane), clock, own, log);
+            StreamServices shared = new StreamServices(lane, intake(lane, intakes), commitsOf(lane), clock, own, log);
             LaneLog local = new LaneLog(i, shared.withCommits(commitsOf(lane)), log);
+            local.countIn(memory.budget());
             lanes.add(new LaneResources(i, shared, local, publishers.get(i)));
         }
         return lanes;
@@ -61,9 +65,9 @@ public record LaneFactory(
         return new CommitQueue(failure -> report("a response of " + lane, failure));
     }
 
-    /** How many lanes there will be: one on each event loop, or as many threads as the options specify. */
+    /** How many lanes there will be: as many threads as the options specify, or one for each event loop as far as the heap suggests. */
     public static int laneCount(JetStreamOptions options, int loops) {
-        return options.lanes() > 0 ? options.lanes() : loops;
+        return options.lanes() > 0 ? options.lanes() : Math.min(loops, HeapPlan.lanesMax(ProcessMemory.heapMax()));
     }
 
     /** A lane with a thread of its own that reports what its tasks throw. */
@@ -77,13 +81,18 @@ public record LaneFactory(
 
     /** Creates the intake that delivers messages to {@code lane}. */
     public LaneIntake intake(Lane lane) {
+        return intake(lane, LaneIntake.groupOfOne());
+    }
+
+    private LaneIntake intake(Lane lane, IntakeGroup group) {
         LaneIntake intake = new LaneIntake(
                 lane,
                 log,
                 options.maxBufferedMessages(),
                 bufferedBytesMax(),
                 (receiver, failure) -> report(receiver.getClass().getSimpleName() + " on " + lane, failure),
-                interceptor::receiver);
+                interceptor::receiver,
+                group);
         intake.countIn(memory.budget());
         return intake;
     }

@@ -30,6 +30,7 @@ import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,6 +90,10 @@ final class LaneStores implements StreamStores {
         this.storageWatch = storageWatch;
         indexMemory.countIn(setup.laneFactory().memory().budget());
         batches.countIn(setup.laneFactory().memory().budget());
+    }
+
+    HeapBudget heapBudget() {
+        return setup.laneFactory().memory().budget();
     }
 
     /** Sets the limits for pending batches, across all streams. */

@@ -154,6 +154,7 @@ public final class StreamHosting {
             this.log = log;
             this.shares = shares;
             log.divide(shares);
+            log.countIn(stores.heapBudget());
             // A commit takes long enough for the leader to write its streams' files meanwhile.
             log.opened(opened, new UnwrittenTails(UNWRITTEN_BYTES_MAX, log::isAwaited));
             lane.add(log);

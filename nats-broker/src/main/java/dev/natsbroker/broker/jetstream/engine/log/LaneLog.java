@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ public final class LaneLog implements LogListener {
     private volatile @Nullable String failure;
     private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
     private ReadCache readCache = new ReadCache();
+    private @Nullable HeapBudget heap;
     private @Nullable LogScheduler shares;
     /** Completes when the present log is closed; null while it is open. */
     private @Nullable CompletableFuture<Void> closed;
@@ -50,6 +52,12 @@ public final class LaneLog implements LogListener {
         this.lane = lane;
         this.shared = shared;
         this.serverLog = serverLog;
+    }
+
+    /** Counts its read cache in {@code budget}; called before the log is opened. */
+    public void countIn(HeapBudget budget) {
+        heap = budget;
+        readCache.countIn(budget);
     }
 
     /** The services shared by the streams of this log. */
@@ -162,6 +170,9 @@ public final class LaneLog implements LogListener {
     public void reopened(SharedLog log, UnwrittenTails unwritten, CommitQueue commits) {
         shared = shared.withCommits(commits);
         readCache = new ReadCache(); // the sequences of rejected messages are used again
+        if (heap != null) {
+            readCache.countIn(heap);
+        }
         current.storeFailure = null;
         closed = null;
         opened(log, unwritten);

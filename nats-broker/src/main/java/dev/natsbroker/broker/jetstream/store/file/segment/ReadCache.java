@@ -2,6 +2,9 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 
 /**
  * Caches records that were read from files by random access, so that hot data, like the values of a key-value store, needs no further read.
@@ -28,6 +31,15 @@ public final class ReadCache {
     private long head;
 
     private int at;
+    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.READ_CACHES, () -> ring.length);
+
+    /** The ring does not grow before the head is here. */
+    private long nextGrowth;
+
+    /** Lets it grow only while the read caches of that budget together stay within their limit. */
+    public void countIn(HeapBudget budget) {
+        allowance.countIn(budget);
+    }
 
     /** The bytes that hold the record that was found last. */
     byte[] bytes() {
@@ -63,17 +75,26 @@ public final class ReadCache {
         if (size > CAPACITY_MAX / SHARE) {
             return;
         }
-        boolean isFull = head + size > 3L * ring.length;
-        if (ring.length == 0 || isFull && ring.length < CAPACITY_MAX) {
+        if (ring.length == 0 || head + size > nextGrowth && mayGrow()) {
             startAnew(Math.max(CAPACITY_MIN, ring.length * 2));
         }
         slots[slotFor(hash(asset, RecordCodec.sequence(buffer, start)))] = append(asset, buffer, start);
+    }
+
+    /** Asked once for each pass through the ring. */
+    private boolean mayGrow() {
+        nextGrowth = head + ring.length;
+        long doubled = 2L * ring.length;
+        return doubled <= CAPACITY_MAX
+                && doubled + allowance.heldByOthers() <= HeapPlan.READ_CACHES.limit()
+                && allowance.allows(doubled);
     }
 
     private void startAnew(int capacity) {
         ring = new byte[capacity];
         slots = new long[capacity / BYTES_PER_SLOT];
         head = 2L * capacity; // an unused slot holds 0, which then counts as overwritten
+        nextGrowth = head + capacity;
     }
 
     /** Writes a record after the newest one, or at the start of the ring if it does not fit before its end; returns its position. */
