@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -343,6 +344,9 @@ class LauncherTest {
         "400, 2, 0::/, memory.max, max, -XX:+UseSerialGC",
         "8192, 2, 0::/, memory.max, max, -XX:+UseG1GC -XX:MaxNewSize=48m",
         "8192, 8, 0::/, memory.max, max, -XX:+UseG1GC -XX:MaxNewSize=192m",
+        "262144, 64, 0::/, memory.max, max, -XX:+UseG1GC -XX:MaxNewSize=1536m",
+        "262144, 64, 0::/, memory.max, 4294967296, -XX:+UseG1GC -XX:MaxNewSize=96m",
+        "262144, 64, 0::/, memory.max, 1073741824, -XX:+UseG1GC -XX:MaxNewSize=48m",
         "8192, 8, 0::/, memory.max, 536870912, -XX:+UseG1GC -XX:MaxNewSize=32m",
         "8192, 8, 0::/, memory.max, 268435456, -XX:+UseSerialGC",
         "8192, 2, 0::/system.slice/nats.service, system.slice/memory.max, 268435456, -XX:+UseSerialGC",
@@ -379,6 +383,25 @@ class LauncherTest {
         alreadyBuilt();
 
         assertThat(launch().output()).startsWith("started").contains("-XX:" + sign + "UseCompressedOops");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, '', -XX:CICompilerCount=2",
+        "1, -XX:CICompilerCount=6, -XX:CICompilerCount=6",
+        "64, -XX:MaxRAM=1g, -XX:CICompilerCount=2",
+        "64, '', ''"
+    })
+    void shouldStartFewCompilersInASmallPodOnALargeNode(int gibibytes, String options, String expected)
+            throws Exception {
+        machineHas(gibibytes * 1024, 64);
+        operatorOptions = options;
+        alreadyBuilt();
+
+        String[] words = launch().output().split("\\s+", -1);
+
+        assertThat(Stream.of(words).filter(word -> word.contains("CICompilerCount")).collect(Collectors.joining()))
+                .isEqualTo(expected);
     }
 
     @Test
