@@ -400,7 +400,9 @@ class LauncherTest {
 
         String[] words = launch().output().split("\\s+", -1);
 
-        assertThat(Stream.of(words).filter(word -> word.contains("CICompilerCount")).collect(Collectors.joining()))
+        assertThat(Stream.of(words)
+                        .filter(word -> word.contains("CICompilerCount"))
+                        .collect(Collectors.joining()))
                 .isEqualTo(expected);
     }
 

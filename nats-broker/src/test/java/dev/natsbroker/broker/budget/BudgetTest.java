@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -32,6 +34,8 @@ import tools.jackson.databind.JsonNode;
  */
 @Tag("full")
 @Tag("processes")
+@ParameterizedClass(name = "{0} processors")
+@ValueSource(ints = {2, 64})
 class BudgetTest {
     private static final int ROUNDS = 21;
     private static final int WARM_UP_ROUNDS = 5;
@@ -40,7 +44,8 @@ class BudgetTest {
     private static final Batch SMALL = new Batch(100, 128);
     private static final Batch LARGE = new Batch(1, 64 << 10);
 
-    private final Budgets budgets = new Budgets();
+    private final int processors;
+    private final Budgets budgets;
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @TempDir
@@ -60,6 +65,11 @@ class BudgetTest {
     }
 
     private record Received(String reply, String payload) {}
+
+    BudgetTest(int processors) {
+        this.processors = processors;
+        this.budgets = new Budgets(processors);
+    }
 
     @BeforeAll
     static void requireCountsOfSystemCalls() {
@@ -182,7 +192,7 @@ class BudgetTest {
     }
 
     private CountedServers start(int count) throws IOException {
-        CountedServers servers = new CountedServers(folder, count);
+        CountedServers servers = new CountedServers(folder, count, processors);
         opened.add(servers);
         return servers;
     }

@@ -20,13 +20,13 @@ final class CountedServers implements AutoCloseable {
     record Counts(long allocated, long written, long syncs, long calls) {}
 
     /** Without the optimizing compiler no escape analysis removes allocations, which would depend on when it gets to a method. */
-    CountedServers(Path folder, int count) throws IOException {
+    CountedServers(Path folder, int count, int processors) throws IOException {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-XX:MarkSweepAlwaysCompactCount=1",
-                        "-XX:ActiveProcessorCount=2",
+                        "-XX:ActiveProcessorCount=" + processors,
                         "-Xmx1g",
                         "-Dio.netty.leakDetection.level=disabled",
                         "-cp",

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** A broker with JetStream in a process of its own, to be killed. */
 final class BrokerProcess implements AutoCloseable {
     private static final String READY = "READY ";
+    private static final String THREADS = "test.threads";
     private static final String IN_CLUSTER = "--cluster";
 
     private static final String CONFIGURED = "--configuration=";
@@ -54,6 +55,15 @@ final class BrokerProcess implements AutoCloseable {
                 "-Xmx" + heap,
                 "env",
                 "JDK_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1");
+    }
+
+    /** Starts one with so many event loops and lanes, which ends if it runs out of this heap. */
+    static BrokerProcess startWithThreads(Path store, int threads, String heap) throws IOException {
+        return launch(
+                store.toString(),
+                "-Xmx" + heap,
+                "env",
+                "JDK_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -D" + THREADS + "=" + threads);
     }
 
     /** Starts one that may have only so many files and sockets open. */
@@ -104,7 +114,11 @@ final class BrokerProcess implements AutoCloseable {
                     .options()
                     .toBuilder();
         } else {
-            options.jetStream(js -> js.enabled(true).storeDirectory(Path.of(arguments[0])));
+            int threads = Integer.getInteger(THREADS, 0);
+            options.engine(engine -> engine.eventLoops(threads))
+                    .jetStream(js -> js.enabled(true)
+                            .storeDirectory(Path.of(arguments[0]))
+                            .lanes(threads));
         }
         NatsBroker broker = NatsBroker.start(options.build());
         System.out.println(READY + (isInCluster ? broker.clusterUri() : broker.clientUri()).getPort() + " "

@@ -12,10 +12,14 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapPlan;
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +145,19 @@ class UnroutedMessagesTest {
         advance(OTHER_WAIT);
 
         assertThat(publish("s.a", "", large, CLIENT)).isOne();
+    }
+
+    @Test
+    void shouldCountWhatWaitsOnOtherThreads() {
+        AtomicLong ofOthers = new AtomicLong(Math.max(UnroutedMessages.BYTES_MAX, HeapPlan.UNROUTED_MESSAGES.limit()));
+        HeapAllowance others = new HeapAllowance(HeapPlan.UNROUTED_MESSAGES, ofOthers::get);
+        others.countIn(account.heap());
+
+        assertThat(publish("s.a", "", "1", CLIENT)).isZero();
+
+        ofOthers.addAndGet(-1000);
+        assertThat(publish("s.a", "", "2", CLIENT)).isOne();
+        Reference.reachabilityFence(others);
     }
 
     private void advance(long nanos) {

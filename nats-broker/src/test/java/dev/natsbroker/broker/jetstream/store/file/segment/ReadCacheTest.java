@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.runtime.HeapAllowance;
+import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +76,25 @@ class ReadCacheTest {
             found += cache.find(9, key) ? 1 : 0;
         }
         assertThat(found).isGreaterThan(9_900);
+    }
+
+    @Test
+    void shouldGrowOnlyWhileTheOtherCachesLeaveRoom() {
+        HeapBudget budget = HeapBudget.ofProcess();
+        AtomicLong ofOthers = new AtomicLong(HeapPlan.READ_CACHES.limit());
+        HeapAllowance others = new HeapAllowance(HeapPlan.READ_CACHES, ofOthers::get);
+        others.countIn(budget);
+        cache.countIn(budget);
+        Runnable fill = () ->
+                IntStream.range(0, 2 * LARGEST_RING / 1000).forEach(i -> cache.put(1, record(i, "x".repeat(1000)), 0));
+
+        fill.run();
+        assertThat(cache.bytes()).hasSize(256 << 10);
+
+        ofOthers.set(0);
+        fill.run();
+        assertThat(cache.bytes()).hasSize(LARGEST_RING);
+        Reference.reachabilityFence(others);
     }
 
     @Test
