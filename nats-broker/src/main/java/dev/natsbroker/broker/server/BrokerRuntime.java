@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.link.LoopBarrier;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.SharedPages;
@@ -247,6 +248,7 @@ public final class BrokerRuntime {
         ClusterService others = cluster;
         if (others != null) {
             others.reloaded();
+            awaitLoops();
         }
         state.options().warnings().stream()
                 .filter(warning -> !known.contains(warning))
@@ -276,7 +278,18 @@ public final class BrokerRuntime {
             clusterOpener.get().start(); // for the first leaf node remote
         }
         services.reload(next);
+        awaitLoops();
+        state.markOptionsLoaded();
         difference.reloaded().forEach(change -> server.log().info("Reloaded: " + change));
+    }
+
+    /** Connections apply a change on their own loops, and nobody may hear of it before. */
+    private void awaitLoops() {
+        if (!LoopBarrier.await(state.loops())) {
+            server.log()
+                    .warn("An event loop has been busy for " + LoopBarrier.TIMEOUT_SECONDS
+                            + " seconds: its connections get the reloaded configuration when it continues");
+        }
     }
 
     /** Starts a graceful shutdown, unless one has begun. */

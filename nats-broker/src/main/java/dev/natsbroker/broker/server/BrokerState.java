@@ -130,8 +130,12 @@ final class BrokerState implements BrokerView, Service {
         return () -> {
             options = next.options();
             credentials = next.credentials();
-            optionsLoadedAt = Moment.now(clock);
         };
+    }
+
+    /** Called when a reload holds everywhere: scripts poll this time to learn that. */
+    void markOptionsLoaded() {
+        optionsLoadedAt = Moment.now(clock);
     }
 
     @Override

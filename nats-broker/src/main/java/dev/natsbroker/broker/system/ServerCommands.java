@@ -4,6 +4,7 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.Unsigned;
+import dev.natsbroker.broker.link.LoopBarrier;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -56,6 +57,7 @@ record ServerCommands(BrokerView view, @Nullable Runnable reload) {
         } else {
             return SystemResponse.refused("no such client or leafnode id");
         }
+        LoopBarrier.await(view.loops());
         return SystemResponse.DONE;
     }
 

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -46,6 +47,31 @@ final class EmbeddedServer implements TestServer {
                         .log(log)
                         .start(),
                 clock);
+    }
+
+    /** The same from options, with its lines added to {@code log}. */
+    static EmbeddedServer start(BrokerOptions options, List<String> log) {
+        ManualClock clock = new ManualClock(START);
+        ServerLog lines = new ServerLog() {
+            @Override
+            public void write(Level level, String text) {
+                log.add(level + " " + text);
+            }
+
+            @Override
+            public boolean isEnabled(Level level) {
+                return level != Level.TRACE;
+            }
+        };
+        return new EmbeddedServer(
+                NatsBroker.builder().options(options).clock(clock).log(lines).start(), clock);
+    }
+
+    /** The number of event loops has no key in the text. */
+    static BrokerOptions options(String conf, int loops) {
+        return options(conf).toBuilder()
+                .engine(engine -> engine.eventLoops(loops))
+                .build();
     }
 
     /** The same with a thread that the test holds. */
