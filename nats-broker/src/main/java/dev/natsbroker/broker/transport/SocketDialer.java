@@ -48,8 +48,9 @@ final class SocketDialer {
         InetAddress address = untried.remove(loop.random().nextInt(untried.size()));
         TcpClient.create(ConnectionProvider.newConnection())
                 .doOnChannelInit(loops.sockets().tracker())
-                .runOn(loops.resources(), loops.preferNative())
+                // Before runOn, which would otherwise put a resolver for these loops into a static cache.
                 .resolver(NoopAddressResolverGroup.INSTANCE)
+                .runOn(loops.resources(), loops.preferNative())
                 .remoteAddress(() -> new InetSocketAddress(address, port))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
