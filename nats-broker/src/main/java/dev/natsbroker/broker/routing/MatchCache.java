@@ -150,18 +150,23 @@ public final class MatchCache {
             return collisions % ADMISSION == 0;
         }
         if (collisions > table.length / 2) {
-            table = new @Nullable CachedSubject[table.length * 4];
-            hashes = new int[table.length];
-            collisions = 0;
+            newTable(table.length * 4);
+            recent.countSlots(table.length);
         }
         return true;
     }
 
-    /** Drops all entries. */
+    private void newTable(int capacity) {
+        table = new @Nullable CachedSubject[capacity];
+        hashes = new int[capacity];
+        collisions = 0;
+    }
+
+    /** Drops all entries, and the table that has grown for them: each thread has one for each account. */
     void clear() {
         awaited = null;
         last = null;
-        Arrays.fill(table, null);
+        newTable(FIRST_CAPACITY);
     }
 
     /** Drops the outdated entries. Their subjects may never be published again, and they keep closed connections and deleted streams reachable. */

@@ -22,22 +22,19 @@ final class RecentReceivers {
     /** The total size of the kept results at which all are dropped. */
     private static final int SUBSCRIPTIONS_MAX = 4096;
 
-    private static final long CACHED_BYTES_MIN = 1 << 20;
     private static final int ENTRY_BYTES = 64;
     private static final long RECEIVER_BYTES = 16;
+    private static final long SLOT_BYTES = 8;
 
     private final IndexSearch<Subscription> search = new IndexSearch<>();
     private final Map<List<Entry<Subscription>>, Receivers> recent = new HashMap<>();
-    private final long cachedBytesMax = Math.max(
-            CACHED_BYTES_MIN,
-            HeapPlan.CACHED_RECEIVERS.limit() / Runtime.getRuntime().availableProcessors());
     private final Runnable clearCaches;
     private int subscriptions;
 
     /** What the thread has put into its caches since it has cleared them; they hold no more than that. */
     private long cachedBytes;
 
-    private final HeapAllowance allowance = new HeapAllowance(HeapPlan.CACHED_RECEIVERS, () -> cachedBytes);
+    private final HeapAllowance allowance = HeapAllowance.ofThread(HeapPlan.CACHED_RECEIVERS, () -> cachedBytes);
 
     RecentReceivers(Runnable clearCaches) {
         this.clearCaches = clearCaches;
@@ -47,10 +44,15 @@ final class RecentReceivers {
     void makeRoomFor(int keyLength, HeapBudget budget) {
         allowance.countIn(budget);
         cachedBytes += ENTRY_BYTES + keyLength;
-        if (cachedBytes > cachedBytesMax || !allowance.allows(cachedBytes)) {
+        if (!allowance.allows(cachedBytes)) {
             cachedBytes = 0;
             clearCaches.run();
         }
+    }
+
+    /** Counts a larger table of a cache. */
+    void countSlots(int slots) {
+        cachedBytes += slots * SLOT_BYTES;
     }
 
     Receivers find(Interest interest, byte[] bytes, int offset, int length) {

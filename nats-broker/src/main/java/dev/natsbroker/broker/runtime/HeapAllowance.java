@@ -17,13 +17,24 @@ public final class HeapAllowance {
 
     private final HeapPlan use;
     private final LongSupplier held;
+    private final boolean sharesLimit;
     private volatile @Nullable HeapBudget budget;
     private volatile long lastAllowed;
 
     /** @param held is called on any thread, and may be a little behind */
     public HeapAllowance(HeapPlan use, LongSupplier held) {
+        this(use, held, false);
+    }
+
+    private HeapAllowance(HeapPlan use, LongSupplier held, boolean sharesLimit) {
         this.use = use;
         this.held = held;
+        this.sharesLimit = sharesLimit;
+    }
+
+    /** For a cache that each thread has. It also checks the limit of {@code use}, which is for all of them together. */
+    public static HeapAllowance ofThread(HeapPlan use, LongSupplier held) {
+        return new HeapAllowance(use, held, true);
     }
 
     /** From now on it shares the heap with that budget's other uses. Idempotent; called by the holder's thread. */
@@ -53,7 +64,10 @@ public final class HeapAllowance {
     /** The most that the holder may have now. */
     public long room() {
         HeapBudget shared = budget;
-        return shared == null ? Long.MAX_VALUE : shared.roomFor(this);
+        if (shared == null) {
+            return Long.MAX_VALUE;
+        }
+        return sharesLimit ? Math.min(shared.roomFor(this), shared.partOfLimit(this)) : shared.roomFor(this);
     }
 
     HeapPlan use() {

@@ -112,6 +112,20 @@ public final class HeapBudget {
         return held;
     }
 
+    /**
+     * The part of its use's limit that one of several threads may have. Half of the limit goes to whoever asks first. Each is also sure of an equal
+     * part of the other half, since a thread that is idle gives nothing back.
+     */
+    long partOfLimit(HeapAllowance asking) {
+        int alike = 0;
+        for (int i = 0; i < allowances.size(); i++) {
+            HeapAllowance each = allowances.get(i).get();
+            alike += each != null && each.use() == asking.use() ? 1 : 0;
+        }
+        long half = asking.use().limit() / 2;
+        return Math.max(half / alike, half - heldBeside(asking));
+    }
+
     /** Closes the largest connection if it holds more than {@code bytes}; returns whether its share is about to be free. */
     private boolean closeLargerThan(long bytes) {
         if (largestBytes <= bytes || closableTotal.get() < limit / NEGLIGIBLE_PART) {
