@@ -1,19 +1,22 @@
 package dev.natsbroker.broker.mqtt;
 
-import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
- * Lets an account's devices on an event loop take turns at the logins that may need an auth callout. If a whole fleet asked at once, the requests
+ * Lets each account's devices take turns at the logins that may need an auth callout. If a whole fleet asked at once, the requests
  * would time out in the queue of the service, and NATS clients would wait behind them.
- * The window widens while results come quickly. Owned by that loop.
+ * The window widens while results come quickly. Thread-safe; the lock is taken twice for each login.
  */
 final class LoginQueue {
 
-    /** The logins of all loops that may be in progress however long they take. */
+    /** The logins of an account that may be in progress however long they take. */
     private static final int WINDOW_MIN = 8;
 
     private static final int WINDOW_MAX = 256;
@@ -24,65 +27,87 @@ final class LoginQueue {
     /** A device whose CONNECT has arrived. */
     interface Applicant {
 
-        /** It is its turn. */
-        void logIn();
+        /** Its wait is over. Called on any thread, under the lock. */
+        void takeTurn();
     }
 
-    private final MqttLoop loop;
-    private final int windowMin;
-    private final Runnable onEmpty;
-    private final Set<Applicant> waiting = new LinkedHashSet<>();
-    private final Map<Applicant, Long> startNanos = new HashMap<>();
-    private int window;
+    private final BrokerClock clock;
+    private final Supplier<BrokerOptions> options;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<String, AccountLogins> accounts = new HashMap<>();
 
-    LoginQueue(MqttLoop loop, int loopCount, Runnable onEmpty) {
-        this.onEmpty = onEmpty;
-        this.loop = loop;
-        this.windowMin = Math.max(1, WINDOW_MIN / loopCount);
-        this.window = windowMin;
+    LoginQueue(BrokerClock clock, Supplier<BrokerOptions> options) {
+        this.clock = clock;
+        this.options = options;
     }
 
-    void add(Applicant applicant) {
-        waiting.add(applicant);
-        startWaiting();
-    }
-
-    boolean isWaiting(Applicant applicant) {
-        return waiting.contains(applicant);
+    /** Returns true if the applicant may log in at once; otherwise it is told when. */
+    boolean enter(String account, Applicant applicant) {
+        lock.lock();
+        try {
+            return accounts.computeIfAbsent(account, absent -> new AccountLogins())
+                    .enter(applicant);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The applicant is admitted or closed. */
-    void remove(Applicant applicant) {
-        waiting.remove(applicant);
-        Long start = startNanos.remove(applicant);
-        if (start != null) {
-            adjustWindow(now() - start);
-            loop.execute(this::startWaiting);
-        }
-        if (waiting.isEmpty() && startNanos.isEmpty()) {
-            onEmpty.run();
-        }
-    }
-
-    private void adjustWindow(long loginNanos) {
-        boolean isQuick = loginNanos < loop.options().authTimeout().toNanos() / QUICK_SHARE;
-        if (waiting.isEmpty()) {
-            window = windowMin;
-        } else {
-            window = isQuick ? Math.min(WINDOW_MAX, window + 1) : Math.max(windowMin, window - 1);
+    void leave(String account, Applicant applicant) {
+        lock.lock();
+        try {
+            AccountLogins logins = accounts.get(account);
+            if (logins != null) {
+                logins.leave(applicant);
+                if (logins.startNanos.isEmpty()) {
+                    accounts.remove(account);
+                }
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
-    private void startWaiting() {
-        while (startNanos.size() < window && !waiting.isEmpty()) {
-            Applicant next = waiting.iterator().next();
-            waiting.remove(next);
-            startNanos.put(next, now());
-            next.logIn();
-        }
-    }
+    /** Devices wait only while the window is full. */
+    private final class AccountLogins {
+        private final Set<Applicant> waiting = new LinkedHashSet<>();
+        private final Map<Applicant, Long> startNanos = new HashMap<>();
+        private int window = WINDOW_MIN;
 
-    private long now() {
-        return loop.clients().clock().nanoTime();
+        boolean enter(Applicant applicant) {
+            if (startNanos.size() >= window) {
+                waiting.add(applicant);
+                return false;
+            }
+            startNanos.put(applicant, clock.nanoTime());
+            return true;
+        }
+
+        void leave(Applicant applicant) {
+            waiting.remove(applicant);
+            Long start = startNanos.remove(applicant);
+            if (start != null) {
+                adjustWindow(clock.nanoTime() - start);
+                startWaiting();
+            }
+        }
+
+        private void adjustWindow(long loginNanos) {
+            boolean isQuick = loginNanos < options.get().authTimeout().toNanos() / QUICK_SHARE;
+            if (waiting.isEmpty()) {
+                window = WINDOW_MIN;
+            } else {
+                window = isQuick ? Math.min(WINDOW_MAX, window + 1) : Math.max(WINDOW_MIN, window - 1);
+            }
+        }
+
+        private void startWaiting() {
+            while (startNanos.size() < window && !waiting.isEmpty()) {
+                Applicant next = waiting.iterator().next();
+                waiting.remove(next);
+                startNanos.put(next, clock.nanoTime());
+                next.takeTurn();
+            }
+        }
     }
 }

@@ -5,34 +5,32 @@ import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketCodec;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
-import dev.natsbroker.broker.runtime.HeapPlan;
-import java.util.HashMap;
-import java.util.Map;
 
 /** What the MQTT connections of one event loop share. Owned by that loop, except where noted. */
 final class LoopResources {
 
     private final MqttLoop loop;
     private final PartialPackets partialPackets;
-    private final int loopCount;
-    private final Map<String, LoginQueue> logins = new HashMap<>();
+    private final LoginQueue logins;
+    private final PerThreadSlots<byte[]> topics;
     private final PacketCodec v3 = new PacketCodec(false);
     private final PacketCodec v5 = new PacketCodec(true);
-    private final byte[] subject = new byte[Topics.EXPANSION * Topics.LENGTH_MAX];
-    private final PerThreadSlots<byte[]> topics = new PerThreadSlots<>(() -> new byte[Topics.LENGTH_MAX]);
+    private byte[] subject = new byte[0];
 
-    LoopResources(MqttLoop loop, int loopCount) {
+    /** All but {@code loop} are the server's, and thread-safe. */
+    LoopResources(MqttLoop loop, PartialPackets partialPackets, LoginQueue logins, PerThreadSlots<byte[]> topics) {
         this.loop = loop;
-        this.loopCount = loopCount;
-        this.partialPackets = new PartialPackets(HeapPlan.partialMqttPackets() / loopCount);
+        this.partialPackets = partialPackets;
+        this.logins = logins;
+        this.topics = topics;
     }
 
     PartialPackets partialPackets() {
         return partialPackets;
     }
 
-    LoginQueue loginsOf(String account) {
-        return logins.computeIfAbsent(account, absent -> new LoginQueue(loop, loopCount, () -> logins.remove(account)));
+    LoginQueue logins() {
+        return logins;
     }
 
     MqttLoop loop() {
@@ -43,8 +41,11 @@ final class LoopResources {
         return isV5 ? v5 : v3;
     }
 
-    /** Space for the subject of any topic. */
-    byte[] subjectBuffer() {
+    /** Space for the subject of a topic of this length. */
+    byte[] subjectBuffer(int topicLength) {
+        if (subject.length < Topics.EXPANSION * topicLength) {
+            subject = new byte[Topics.EXPANSION * Math.min(Topics.LENGTH_MAX, 2 * topicLength)];
+        }
         return subject;
     }
 

@@ -46,7 +46,11 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     private final Login login;
     private final PacketTrace trace;
     private final PacketReader reader;
-    private @Nullable LoginQueue loginQueue;
+
+    /** The account under which the device is in the {@link LoginQueue}. */
+    private @Nullable String queuedIn;
+
+    private boolean isWaitingInQueue;
 
     private volatile ConnectOptions options = ConnectOptions.DEFAULTS;
     private volatile @Nullable String clientId;
@@ -118,12 +122,10 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
         clientId = connect.clientId();
         options = connection.complete(connect.credentials());
         startLoginTimeout();
-        String account = login.delegatingAccount();
-        if (account == null) {
-            logIn();
-        } else {
-            loginQueue = resources.loginsOf(account);
-            loginQueue.add(this);
+        queuedIn = login.delegatingAccount();
+        isWaitingInQueue = queuedIn != null && !resources.logins().enter(queuedIn, this);
+        if (!isWaitingInQueue) {
+            guarded(login::logIn);
         }
     }
 
@@ -142,19 +144,25 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
 
     /** Whether the login waits for those of other devices. */
     boolean awaitsTurn() {
-        return login.awaitsPasswordCheck() || loginQueue != null && loginQueue.isWaiting(this);
+        return login.awaitsPasswordCheck() || isWaitingInQueue;
     }
 
     private void leaveLoginQueue() {
-        if (loginQueue != null) {
-            loginQueue.remove(this);
-            loginQueue = null;
+        if (queuedIn != null) {
+            resources.logins().leave(queuedIn, this);
+            queuedIn = null;
+            isWaitingInQueue = false;
         }
     }
 
     @Override
-    public void logIn() {
-        guarded(login::logIn);
+    public void takeTurn() {
+        loop.execute(() -> {
+            if (isWaitingInQueue) {
+                isWaitingInQueue = false;
+                guarded(login::logIn);
+            }
+        });
     }
 
     @Override

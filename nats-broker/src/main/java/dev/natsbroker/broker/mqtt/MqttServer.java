@@ -7,13 +7,17 @@ import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.connection.WebRequest;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.message.PerThreadSlots;
+import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.session.AccountSessions;
 import dev.natsbroker.broker.mqtt.session.SessionLifecycle;
 import dev.natsbroker.broker.mqtt.session.SessionOwner;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
+import dev.natsbroker.broker.mqtt.store.MqttDeliveries;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +50,17 @@ public final class MqttServer {
         this.options = options;
         this.self = new SessionOwner(
                 Objects.requireNonNullElse(options.get().identity().serverName(), serverId), serverId);
+        MqttDeliveries deliveries =
+                new MqttDeliveries(contexts.size(), clients.accounts().heap());
+        PartialPackets partialPackets = new PartialPackets(HeapPlan.partialMqttPackets());
+        LoginQueue logins = new LoginQueue(clients.clock(), options);
+        PerThreadSlots<byte[]> topics = new PerThreadSlots<>(() -> new byte[Topics.LENGTH_MAX]);
         this.loops = contexts.stream()
                 .map(each -> new LoopResources(
-                        new MqttLoop(each, contexts.size(), clients, clock, options, counters), contexts.size()))
+                        new MqttLoop(each, deliveries, clients, clock, options, counters),
+                        partialPackets,
+                        logins,
+                        topics))
                 .toList();
     }
 

@@ -102,6 +102,14 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
 
     @Override
     public void displaced() {
+        loop.execute(this::closeIfDisplaced);
+    }
+
+    /** The rest of the packet may have arrived meanwhile. */
+    private void closeIfDisplaced() {
+        if (!partialPackets.isDisplaced(this)) {
+            return;
+        }
         protocol.failed(
                 new PacketException(
                         ReasonCode.QUOTA_EXCEEDED,

@@ -64,7 +64,7 @@ final class PublishReader {
         if (payload > end || (isV5 && bytes[payload - 1] != 0)) {
             return false;
         }
-        byte[] subject = device.resources().subjectBuffer();
+        byte[] subject = device.resources().subjectBuffer(topicEnd - body - Short.BYTES);
         int length = Topics.toSubject(bytes, body + Short.BYTES, topicEnd, subject);
         int packetId = qos > 0 ? PacketFramer.twoBytes(bytes, topicEnd) : 0;
         if (length < 0 || (qos > 0 && packetId == 0)) {

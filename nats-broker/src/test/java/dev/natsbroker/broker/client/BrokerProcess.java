@@ -50,11 +50,16 @@ final class BrokerProcess implements AutoCloseable {
 
     /** Starts one from the text of a configuration, which ends if it runs out of this heap. */
     static BrokerProcess startWithHeap(String configuration, String heap) throws IOException {
+        return startWithHeap(configuration, heap, 0);
+    }
+
+    /** The same with this many event loops; 0 for the default. */
+    static BrokerProcess startWithHeap(String configuration, String heap, int loops) throws IOException {
         return launch(
                 CONFIGURED + configuration,
                 "-Xmx" + heap,
                 "env",
-                "JDK_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1");
+                "JDK_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -D" + THREADS + "=" + loops);
     }
 
     /** Starts one with so many event loops and lanes, which ends if it runs out of this heap. */
@@ -112,7 +117,8 @@ final class BrokerProcess implements AutoCloseable {
             options = ConfigLoader.ofProcess(MappingCheck.NONE)
                     .loadText(arguments[0].substring(CONFIGURED.length()), options.build())
                     .options()
-                    .toBuilder();
+                    .toBuilder()
+                    .engine(engine -> engine.eventLoops(Integer.getInteger(THREADS, 0)));
         } else {
             int threads = Integer.getInteger(THREADS, 0);
             options.engine(engine -> engine.eventLoops(threads))

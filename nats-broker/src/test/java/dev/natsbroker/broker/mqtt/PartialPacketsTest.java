@@ -37,6 +37,21 @@ class PartialPacketsTest {
         assertThat(displaced).containsExactly("second");
     }
 
+    @Test
+    void shouldSpareADisplacedHolderWhosePacketIsCompleteBeforeItIsClosed() {
+        packets.hold(first, 60);
+        packets.hold(second, 60);
+        packets.hold(first, 70);
+        assertThat(packets.isDisplaced(first)).isTrue();
+        assertThat(packets.isDisplaced(second)).isFalse();
+
+        packets.release(first);
+        packets.hold(first, 40);
+
+        assertThat(packets.isDisplaced(first)).isFalse();
+        assertThat(displaced).containsExactly("first");
+    }
+
     private PacketHolder holder(String name) {
         return () -> displaced.add(name);
     }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.mqtt.store.RequestWindow;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
 import dev.natsbroker.broker.refusal.RefusalCause;
@@ -37,6 +38,7 @@ public final class AccountSessions {
     private final MqttLoop sweeperLoop;
     private final Map<MqttLoop, AccountStores> stores = new ConcurrentHashMap<>();
     private final Map<String, SessionLease> leases = new ConcurrentHashMap<>();
+    private final RequestWindow requests = new RequestWindow();
     private final SessionQuota quota;
     private final SessionSweeper sweeper;
 
@@ -61,7 +63,8 @@ public final class AccountSessions {
 
     /** The account's streams. Called on {@code loop}. */
     public AccountStores storesOn(MqttLoop loop) {
-        return stores.computeIfAbsent(loop, each -> new AccountStores(each, account, domain, LegacyRetained::separate));
+        return stores.computeIfAbsent(
+                loop, each -> new AccountStores(each, account, domain, requests, LegacyRetained::separate));
     }
 
     /** Checks the records; to be called every {@link #SWEEP_INTERVAL}. */

@@ -16,11 +16,16 @@ public final class AccountStores {
     public final RetainedStore retained;
 
     /** Subscribes to the responses of JetStream. Called on the loop. */
-    public AccountStores(MqttLoop loop, Account account, StoreDomain domain, MqttStreams.RetainedUpgrade upgrade) {
+    public AccountStores(
+            MqttLoop loop,
+            Account account,
+            StoreDomain domain,
+            RequestWindow requests,
+            MqttStreams.RetainedUpgrade upgrade) {
         this.account = account.name();
         this.loop = loop;
         this.client = new InternalClient(loop, account);
-        this.jetStream = new StoreClient(loop, client, domain, this::checkStreams);
+        this.jetStream = new StoreClient(loop, client, domain, requests, this::checkStreams);
         this.streams = new MqttStreams(loop, jetStream, domain, upgrade);
         this.records = new RecordStore(loop, jetStream, domain);
         this.messages = new MessageStore(loop, client, jetStream);

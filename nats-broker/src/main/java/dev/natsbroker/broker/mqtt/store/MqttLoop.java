@@ -4,15 +4,11 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.message.BatchedOutput;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
-import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.HeapAllowance;
-import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
@@ -35,31 +31,30 @@ import org.jspecify.annotations.Nullable;
 public final class MqttLoop {
 
     private static final int TURN_TASKS_MAX = 1024;
-    private static final int TASK_BYTES = 256;
-    private static final long STALL_BYTES = 4L << 20;
-    private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** A task that takes its place before it may run. The tasks behind it wait, and whoever releases it calls {@link #wake}. */
+    interface Reservation extends Runnable {
+        boolean isReleased();
+    }
 
     private final LoopContext context;
     private final Clients clients;
     private final BrokerClock clock;
     private final Supplier<BrokerOptions> options;
     private final MqttCounters counters;
-    private final long bytesMax;
+    private final MqttDeliveries deliveries;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isAwake = new AtomicBoolean();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final PerThreadSlots<Transfer> transfers = new PerThreadSlots<>(Transfer::new);
     private final List<Runnable> afterFlush = new ArrayList<>();
     private final OutboundMessage outbound = new OutboundMessage();
     private @Nullable Nuid nuid;
-    private long heldBytes;
-    private final HeapAllowance ofQueued = new HeapAllowance(HeapPlan.MQTT_DELIVERIES, queuedBytes::get);
-    private final HeapAllowance ofHeld = new HeapAllowance(HeapPlan.MQTT_DELIVERIES, () -> heldBytes);
+    private long uncountedHeldBytes;
 
-    /** Wraps one of {@code loopCount} event loops. */
+    /** Wraps an event loop; {@code deliveries} is the server's. */
     public MqttLoop(
             LoopContext context,
-            int loopCount,
+            MqttDeliveries deliveries,
             Clients clients,
             BrokerClock clock,
             Supplier<BrokerOptions> options,
@@ -69,14 +64,22 @@ public final class MqttLoop {
         this.clients = clients;
         this.clock = clock;
         this.options = options;
-        this.bytesMax = HeapPlan.MQTT_DELIVERIES.limit() / loopCount;
-        ofQueued.countIn(clients.accounts().heap());
-        ofHeld.countIn(clients.accounts().heap());
+        this.deliveries = deliveries;
     }
 
     /** Runs {@code task} on the loop. Any thread. */
     public void execute(Runnable task) {
         tasks.add(task);
+        wake();
+    }
+
+    /** Any thread. */
+    void reserve(Reservation task) {
+        tasks.add(task);
+    }
+
+    /** Any thread. */
+    void wake() {
         if (!isAwake.get() && !isAwake.getAndSet(true)) {
             context.tryExecute(this::runTurn);
         }
@@ -84,23 +87,12 @@ public final class MqttLoop {
 
     /** Passes a copy of the message to {@code receiver} on the loop, unless too much is queued. Called on the thread of {@code batch}. */
     public boolean offer(Message message, DeliveryBatch batch, Consumer<MessageSnapshot> receiver) {
-        Transfer transfer = transfers.at(batch.index());
-        long queued = queuedBytes.get() + transfer.bytes;
-        if (queued > STALL_BYTES || !ofQueued.allows(queued)) {
-            batch.askToStall(STALL_NANOS);
-        }
-        if (queued > bytesMax) {
-            return false;
-        }
-        MessageSnapshot copy = MessageSnapshot.of(message, transfer.lastPayload);
-        if (transfer.deliveries.isEmpty()) {
-            batch.touch(transfer);
-        }
-        transfer.deliveries.add(() -> receiver.accept(copy));
-        transfer.bytes +=
-                TASK_BYTES + (copy.payload() == transfer.lastPayload ? message.headersLength() : message.bodyLength());
-        transfer.lastPayload = copy.payload();
-        return true;
+        return deliveries.offer(this, message, batch, receiver);
+    }
+
+    /** The memory of the messages in this loop's queue. Any thread. */
+    AtomicLong queuedBytes() {
+        return queuedBytes;
     }
 
     /** Runs {@code task} once the output so far has reached the connections' queues. */
@@ -111,7 +103,7 @@ public final class MqttLoop {
 
     private void runTurn() {
 
-        for (int i = 0; i < TURN_TASKS_MAX && !tasks.isEmpty(); i++) {
+        for (int i = 0; i < TURN_TASKS_MAX && hasReleasedTask(); i++) {
             run(tasks.remove());
         }
         try {
@@ -121,13 +113,18 @@ public final class MqttLoop {
             context.batch().takeStallNanos(); // or it would stall whichever client is read next
         } finally {
             isAwake.set(false);
-            if (!tasks.isEmpty() && !isAwake.getAndSet(true)) {
+            if (hasReleasedTask() && !isAwake.getAndSet(true)) {
                 context.executeNext(this::runTurn);
             }
         }
     }
 
-    private void run(Runnable task) {
+    private boolean hasReleasedTask() {
+        Runnable next = tasks.peek();
+        return next instanceof Reservation reservation ? reservation.isReleased() : next != null;
+    }
+
+    void run(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -151,12 +148,16 @@ public final class MqttLoop {
 
     /** Counts the memory of messages that wait for the loop's clients; negative when it is freed. */
     public void hold(long bytes) {
-        heldBytes += bytes;
+        uncountedHeldBytes += bytes;
+        if (Math.abs(uncountedHeldBytes) >= MqttDeliveries.STEP_BYTES) {
+            deliveries.hold(uncountedHeldBytes);
+            uncountedHeldBytes = 0;
+        }
     }
 
-    /** Whether these messages exceed their share of the heap. */
+    /** Whether these messages of all loops exceed their share of the heap. */
     public boolean holdsTooMuch() {
-        return heldBytes > bytesMax || !ofHeld.allows(heldBytes);
+        return deliveries.holdsTooMuch(uncountedHeldBytes);
     }
 
     /** A new unique token. */
@@ -205,30 +206,5 @@ public final class MqttLoop {
     /** The server's log. */
     public ServerLog log() {
         return clients.log();
-    }
-
-    /** The messages of one thread's batch. They follow what that thread has written to the loop's clients itself. */
-    private final class Transfer implements BatchedOutput {
-
-        private List<Runnable> deliveries = new ArrayList<>();
-        private long bytes;
-
-        /** The receivers of one message share it. */
-        private byte[] lastPayload = InternalClient.EMPTY;
-
-        @Override
-        public void flush(DeliveryBatch batch) {
-            List<Runnable> flushed = deliveries;
-            long size = bytes;
-            deliveries = new ArrayList<>();
-            bytes = 0;
-            lastPayload = InternalClient.EMPTY;
-            queuedBytes.addAndGet(size);
-            execute(() -> {
-                queuedBytes.addAndGet(-size);
-                context.crossLoop().receive();
-                flushed.forEach(MqttLoop.this::run);
-            });
-        }
     }
 }

@@ -21,9 +21,6 @@ import tools.jackson.databind.JsonNode;
 /** A JetStream client within the server, so that the streams may be on any server of the cluster or behind a leaf node. Owned by an event loop. */
 public final class StoreClient {
 
-    /** Far below the limits of the API's queue and of a stream's Direct Gets, which thousands of reconnecting devices would exceed. */
-    private static final int REQUESTS_MAX = 128;
-
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 256 << 10;
     private static final int END_OF_BATCH = 204;
@@ -35,15 +32,19 @@ public final class StoreClient {
     /** Consecutive messages of a stream that match a filter. */
     public record StoredPage(List<MessageSnapshot> messages, boolean isLast) {}
 
+    private final MqttLoop loop;
+    private final RequestWindow window;
     private final InternalClient client;
     private final StoreDomain domain;
     private final Exchanges exchanges;
     private final Queue<Exchange<?>> waiting = new ArrayDeque<>();
     private final byte[] messageAckStart;
     private final byte[] recordAckStart;
-    private int requests;
 
-    StoreClient(MqttLoop loop, InternalClient client, StoreDomain domain, Runnable onNoResponders) {
+    StoreClient(
+            MqttLoop loop, InternalClient client, StoreDomain domain, RequestWindow window, Runnable onNoResponders) {
+        this.loop = loop;
+        this.window = window;
         this.client = client;
         this.domain = domain;
         this.messageAckStart = plainAckStart(MqttStreams.MESSAGES, domain);
@@ -227,18 +228,17 @@ public final class StoreClient {
 
     private <T> CompletableFuture<T> request(Exchange<T> exchange) {
         waiting.add(exchange);
-        sendWaiting();
+        window.enter(loop, this::sendNext);
         return exchange.result;
     }
 
-    private void sendWaiting() {
-        while (requests < REQUESTS_MAX && !waiting.isEmpty()) {
-            requests++;
-            Stages.onFailure(exchanges.begin(waiting.remove(), deadlineNanos()), this::failWaiting)
-                    .thenRun(() -> {
-                        requests--;
-                        sendWaiting();
-                    });
+    private void sendNext() {
+        Exchange<?> next = waiting.poll();
+        if (next == null) {
+            window.leave(); // it has failed while it waited
+        } else {
+            Stages.onFailure(exchanges.begin(next, deadlineNanos()), this::failWaiting)
+                    .thenRun(window::leave);
         }
     }
 
