@@ -141,7 +141,7 @@
     <!-- Only samples can be run: `mvn -pl samples/orders -am spring-boot:run` passes over the modules that they are made of. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
-    <argLine>${test.jit} ${test.gc} ${test.pages}</argLine>
+    <argLine>${test.jit} ${test.gc} ${test.pages} -XX:ActiveProcessorCount=${test.processors}</argLine>
     <test.pages/>
     <!--
       Tests end sooner without the optimizing compiler, and with the simplest collector; the sizes keep loaded classes from causing
@@ -149,6 +149,8 @@
     -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</test.jit>
     <test.gc>-XX:+UseSerialGC -XX:MetaspaceSize=256m</test.gc>
+    <!-- The processors that tests see. With eight, a server has four event loops and lanes, as on most machines; with two it has one. -->
+    <test.processors>8</test.processors>
   </properties>
 
   <dependencyManagement>
