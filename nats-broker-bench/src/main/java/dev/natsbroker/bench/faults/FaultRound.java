@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  * servers and each stream has all its replicas. The run fails if that takes three minutes or a server exits by itself. It makes no other assertion
  * about speed.
  *
+ * <p>Each server is told that it has eight processors, so that it has several event loops and lanes.
+ *
  * <p>To verify each power cut, the script first writes a file without syncing it, and reports whether that file was lost.
  *
  * <p>Each server has one connection of the official Java client. At the end, each replica becomes leader in turn and is read. The workloads, with
@@ -87,6 +89,7 @@ public final class FaultRound {
     }
 
     private boolean run() throws IOException {
+        requireSeveralLanes();
         try {
             inflictFaults();
         } finally {
@@ -106,6 +109,19 @@ public final class FaultRound {
         }
         cluster.awaitHealthy();
         return hasPassed;
+    }
+
+    /** A server gives its lanes to its groups in turn. With JVM options of their own, users may ask for one lane. */
+    private void requireSeveralLanes() throws IOException {
+        long groups = workloads.stream()
+                .map(workload -> workload.stream().group())
+                .distinct()
+                .count();
+        long lanes = Patience.retry("the lanes", cluster.servers().get(0)::lanes);
+        Progress.say("The streams are in " + groups + " groups, on servers with " + lanes + " lanes");
+        if (Math.min(groups, lanes) < 2 && System.getenv(Server.JAVA_OPTIONS) == null) {
+            throw new IOException("All streams are on one lane: check the default number of lanes, and the placement");
+        }
     }
 
     /** Injects every fault once before repeating any. */

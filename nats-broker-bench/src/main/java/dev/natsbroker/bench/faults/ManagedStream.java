@@ -22,6 +22,16 @@ record ManagedStream(Client client, String name, int replicas) {
         return client.call("STREAM.INFO." + name, "");
     }
 
+    String group() {
+        return Patience.retry("the group of " + name, () -> {
+            String group = info().path("cluster").path("raft_group").asString("");
+            if (group.isEmpty()) {
+                throw new IOException("it has none");
+            }
+            return group;
+        });
+    }
+
     String leader() throws IOException {
         String leader = info().path("cluster").path("leader").asString("");
         if (leader.isEmpty()) {

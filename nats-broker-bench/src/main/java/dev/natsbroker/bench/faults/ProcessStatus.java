@@ -21,6 +21,17 @@ record ProcessStatus(ProcessHandle process) {
         }
     }
 
+    /** The number of its threads whose names match. */
+    long countThreads(String pattern) throws IOException {
+        try (Stream<Path> threads = Files.list(folder().resolve("task"))) {
+            long count = 0;
+            for (Path thread : threads.toList()) {
+                count += field(thread, "Name:").matches(pattern) ? 1 : 0;
+            }
+            return count;
+        }
+    }
+
     /** The CPU time of all its threads since it started. */
     Duration processorTime() throws IOException {
         return process.info()

@@ -36,6 +36,13 @@ final class Server {
     /** A server distinguishes a power loss from a crash by the boot id, so each server gets its own. */
     private static final String START = "mount --bind \"$1\" /proc/sys/kernel/random/boot_id && exec \"$2\" -c \"$3\"";
 
+    static final String JAVA_OPTIONS = "NATS_SERVER_JAVA_OPTS";
+
+    private static final String USUAL_OPTIONS = "-XX:TieredStopAtLevel=1 -Xmx512m";
+
+    /** Gives four event loops and four lanes on any machine. A later option overrides it. */
+    private static final String PROCESSORS = "-XX:ActiveProcessorCount=8 ";
+
     private final int host;
     private final Network network;
     private final Volume volume;
@@ -88,7 +95,7 @@ final class Server {
                 new ProcessBuilder("ip", "netns", "exec", Network.namespaceOf(host), "sh", "-c", START, "sh");
         Stream.of(file("boot"), launcher, file("conf"))
                 .forEach(path -> builder.command().add(path.toString()));
-        builder.environment().putIfAbsent("NATS_SERVER_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m");
+        builder.environment().put(JAVA_OPTIONS, PROCESSORS + System.getenv().getOrDefault(JAVA_OPTIONS, USUAL_OPTIONS));
         process = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(file("log").toFile()))
                 .start();
@@ -120,6 +127,10 @@ final class Server {
     /** Waits until SIGSTOP has taken effect: each thread first finishes its current write. */
     void awaitPause() {
         Patience.await("the pause of " + this, new ProcessStatus(process().toHandle())::isPaused);
+    }
+
+    long lanes() throws IOException {
+        return new ProcessStatus(process().toHandle()).countThreads("nats-js-\\d+");
     }
 
     /** The number of lines in its log, across all restarts, that contain this ASCII string. */
