@@ -182,6 +182,16 @@ final class LogSegments implements AutoCloseable {
         return bytes;
     }
 
+    /** About the size of the spare files. */
+    long spareBytes() {
+        return (long) spares.size() * segmentBytes;
+    }
+
+    /** The index at which the last file begins. */
+    long newest() {
+        return byFirst.lastKey();
+    }
+
     /** The last index of the whole files that end more than {@code tailBytes} before the end of entry {@code index}; -1 if there are none. */
     long dispensable(long index, long tailBytes) {
         long kept = 0;

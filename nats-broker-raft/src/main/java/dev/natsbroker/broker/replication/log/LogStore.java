@@ -3,6 +3,7 @@ package dev.natsbroker.broker.replication.log;
 import static java.util.Objects.requireNonNull;
 
 import dev.natsbroker.broker.replication.CompactedException;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -75,6 +76,21 @@ public final class LogStore implements AutoCloseable {
     /** The size of the entries in the files. */
     public long bytes() {
         return segments.bytes();
+    }
+
+    /** About the size of the files that wait to be overwritten. */
+    public long spareBytes() {
+        return segments.spareBytes();
+    }
+
+    /** The index at which the last file begins. */
+    public long newestFile() {
+        return segments.newest();
+    }
+
+    /** The size of the entries in memory. */
+    public long recentBytes() {
+        return recent.bytes();
     }
 
     /** The latest vote. */
@@ -151,6 +167,14 @@ public final class LogStore implements AutoCloseable {
         });
     }
 
+    /** Evicts durable entries from memory as far as the other logs of the server need it. */
+    public void limitRecent(ServerBudget.Part part) throws IOException {
+        if (part.isShared()) {
+            change(endLock, () -> recent.shrink((int) part.limit(RECENT_BYTES), durable));
+        }
+        part.hold(recent.bytes());
+    }
+
     /** The entries {@code from} to {@code to}, until their size reaches {@code bytesMax}; none if the first is not in memory. */
     public List<Entry> recent(long from, long to, int bytesMax) {
         return recent.read(from, to, bytesMax);
@@ -210,6 +234,19 @@ public final class LogStore implements AutoCloseable {
     /** Compacts the log: discards the files that end more than {@code tailBytes} before the committed entry {@code index}. */
     public void forget(long index, long tailBytes) throws IOException {
         change(noteLock, () -> compact(segments.dispensable(index, tailBytes), true));
+    }
+
+    /** Deletes the spare files, and the files up to the committed entry {@code index} that end more than {@code bytes} before the end of the log. */
+    public void shrink(long index, long bytes) throws IOException {
+        change(noteLock, () -> {
+            segments.deleteSpares();
+            compact(Math.min(segments.dispensable(index, 0), segments.dispensable(durable, bytes)), false);
+        });
+    }
+
+    /** Deletes the files that wait to be overwritten. */
+    public void deleteSpares() throws IOException {
+        change(noteLock, segments::deleteSpares);
     }
 
     /**

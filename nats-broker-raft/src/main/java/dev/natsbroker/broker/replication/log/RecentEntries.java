@@ -26,6 +26,10 @@ final class RecentEntries {
         bytes.addAndGet(entry.length() + OVERHEAD_BYTES);
     }
 
+    long bytes() {
+        return bytes.get();
+    }
+
     /** The entries {@code from} to {@code to}, until their size reaches {@code bytesMax}; none if the first is not cached. */
     List<Entry> read(long from, long to, int bytesMax) {
         List<Entry> entries = new ArrayList<>();

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.RateLimitedWarning;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -29,6 +30,9 @@ final class GroupContext {
     /** Reads and deletes old entries, and writes generations. */
     final ScheduledThreadPoolExecutor background;
 
+    final ServerBudget.Part files;
+    final ServerBudget.Part recent;
+
     volatile Roster livePeers;
     volatile boolean isEligible;
 
@@ -49,6 +53,8 @@ final class GroupContext {
         this.warnings = new RateLimitedWarning(line -> host.log().write(Level.WARNING, line));
         this.worker = new ReplicaExecutor(newExecutor("nats-raft"));
         this.background = newExecutor("nats-raft-files");
+        this.files = host.budgets().files.newPart();
+        this.recent = host.budgets().recent.newPart();
     }
 
     /** The threads that Ratis starts from these are daemons as well. */

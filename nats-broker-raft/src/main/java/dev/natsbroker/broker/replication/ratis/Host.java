@@ -5,4 +5,4 @@ import dev.natsbroker.broker.replication.OperatorLog;
 import dev.natsbroker.broker.replication.PeerNetwork;
 
 /** The server that hosts the replicas. */
-record Host(String name, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk) {}
+record Host(String name, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk, LogBudgets budgets) {}

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.GroupStatus;
 import dev.natsbroker.broker.replication.LogPosition;
+import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.replication.log.Entry;
 import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
@@ -51,6 +52,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private final FollowerInfo follower;
     private final long term;
     private final FollowerLease lease;
+    private final ServerBudget.Part window;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
     private final AppendBatching batching = new AppendBatching(System.nanoTime());
     private final CommitSteps commitSteps = new CommitSteps(System.nanoTime());
@@ -83,6 +85,8 @@ final class PipelinedAppender extends ThreadlessAppender {
         this.follower = follower;
         this.term = ratis.info().getCurrentTerm();
         this.lease = new FollowerLease(group.leaseNanos());
+        this.window =
+                group.host.budgets().windowTo(Peers.serverOf(follower.getId())).newPart();
         this.next = follower.getNextIndex();
         this.isProbing = leader.isFollowerBootstrapping(follower);
         follower.setAttemptedToInstallSnapshot(); // Ratis admits no member before this is set
@@ -101,6 +105,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     @Override
     public CompletableFuture<?> stopAsync() {
         isRunning = false;
+        window.hold(0);
         followers.remove(this);
         return CompletableFuture.completedFuture(this);
     }
@@ -217,7 +222,11 @@ final class PipelinedAppender extends ThreadlessAppender {
 
     /** A follower syncs and replies for each request. On a slow link, small ones renew the lease sooner. */
     private int requestBytes() {
-        return batching.isQuick() ? QUICK_REQUEST_BYTES : REQUEST_BYTES;
+        return Math.min(batching.isQuick() ? QUICK_REQUEST_BYTES : REQUEST_BYTES, windowBytes());
+    }
+
+    private int windowBytes() {
+        return (int) window.limit(WINDOW_BYTES);
     }
 
     private void sendOldEntries() throws IOException {
@@ -237,7 +246,7 @@ final class PipelinedAppender extends ThreadlessAppender {
                 && !isProbing
                 && log.knows(next - 1)
                 && next <= lastToSend(log)
-                && unansweredBytes < (isCongested() ? REQUEST_BYTES : WINDOW_BYTES);
+                && unansweredBytes < Math.min(isCongested() ? REQUEST_BYTES : WINDOW_BYTES, windowBytes());
     }
 
     /**
@@ -263,8 +272,16 @@ final class PipelinedAppender extends ThreadlessAppender {
         Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries), System.nanoTime());
         batching.sent(sent.nanos());
         unanswered.add(sent);
-        unansweredBytes += sent.bytes();
+        setUnansweredBytes(unansweredBytes + sent.bytes());
         next = sent.last() + 1;
+    }
+
+    private void setUnansweredBytes(int bytes) {
+        unansweredBytes = bytes;
+        window.hold(bytes);
+        if (!isRunning) { // Ratis may have stopped this appender meanwhile, on another thread
+            window.hold(0);
+        }
     }
 
     /** Sends the commit up to {@code index}, unless entries have already carried it. */
@@ -349,7 +366,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         acknowledged = log.knows(index) ? log.markAt(index) : acknowledged;
         while (!unanswered.isEmpty() && unanswered.element().last() <= index) {
             Sent sent = unanswered.remove();
-            unansweredBytes -= sent.bytes();
+            setUnansweredBytes(unansweredBytes - sent.bytes());
             long took = System.nanoTime() - sent.nanos();
             batching.answered(took);
             lastWriteNanos = sent.last() > repeated ? took : Long.MAX_VALUE;
@@ -381,7 +398,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         isProbing = true;
         staleCalls = lease.nextCall();
         unanswered.clear();
-        unansweredBytes = 0;
+        setUnansweredBytes(0);
         stuckTicks = 0;
     }
 }

@@ -38,6 +38,7 @@ final class RaftNode implements PeerRpc.Sender {
 
     final NodeTasks tasks;
     final GroupProgress progress;
+    final LogCompaction compaction;
     final Followers followers;
     final LeaderRole leaderRole;
     final Proposals proposals;
@@ -68,6 +69,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.tasks = new NodeTasks(group.worker, group.background, owner::failed);
         EarlierLeases leases = EarlierLeases.open(group, tasks, store);
         this.progress = new GroupProgress(group.host.tuning());
+        this.compaction = new LogCompaction(group, tasks, store, progress);
         this.oldCopies = new RollbackDetector(group, tasks, store, self, this::sendStamp, this::reviewSoon);
         this.wire = new PacketSender(
                 group.host.network(),
@@ -104,7 +106,16 @@ final class RaftNode implements PeerRpc.Sender {
                         : logIndex.base().index());
         long committed = group.events.committedIn(store);
         RaftLog log = new StoredRaftLog(
-                ratis.division(), store, syncer, candidacy, plug, committed, group.events, tasks, followers);
+                ratis.division(),
+                store,
+                syncer,
+                candidacy,
+                plug,
+                committed,
+                group.events,
+                tasks,
+                followers,
+                group.recent);
         log.open(committed, entry -> {});
         plug.install(log, scratch);
         logIndex.members().values().forEach(plug::addConfiguration);
@@ -143,6 +154,7 @@ final class RaftNode implements PeerRpc.Sender {
         progress.tick();
         voter.tick();
         followers.tick();
+        compaction.tick();
         review();
         proposals.writeWaiting();
         changes.tick(hasLeader);

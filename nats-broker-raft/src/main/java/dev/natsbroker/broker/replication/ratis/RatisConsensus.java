@@ -6,9 +6,10 @@ import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.OperatorLog;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.io.IOException;
 
-/** Opens replicas that reach consensus with Apache Ratis. They share only the network. Thread-safe. */
+/** Opens replicas that reach consensus with Apache Ratis. They share only the network and the budgets. Thread-safe. */
 public final class RatisConsensus implements Consensus {
     private final Host host;
 
@@ -18,8 +19,12 @@ public final class RatisConsensus implements Consensus {
      * @param disk holds the logs; Ratis creates its own subdirectory in each group's directory on the real file system
      */
     public RatisConsensus(String serverName, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk) {
+        this(new Host(serverName, network, log, tuning, disk, new LogBudgets(ServerBudget::ofHeap)));
+    }
+
+    RatisConsensus(Host host) {
         RatisLogging.quieten();
-        this.host = new Host(serverName, network, log, tuning, disk);
+        this.host = host;
     }
 
     @Override

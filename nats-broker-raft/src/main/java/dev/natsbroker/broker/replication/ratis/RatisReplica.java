@@ -105,10 +105,7 @@ final class RatisReplica implements ReplicatedLog {
 
     private void forget(RaftNode node) {
         try {
-            node.store().forget(group.dispensable(), group.host.tuning().tailBytes());
-            // The tail is retained for lagging members, and for a repair from an older checkpoint than this one. If
-            // neither can occur, its files are best recycled for the next entries.
-            node.store().forget(Math.min(group.dispensable(), node.progress.oldestCheckpoint()), 0);
+            node.compaction.compact();
         } catch (IOException | RuntimeException e) {
             node.tasks.fail(e);
         }
@@ -200,6 +197,8 @@ final class RatisReplica implements ReplicatedLog {
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
             await(supervisor::close);
+            group.recent.hold(0);
+            group.background.execute(() -> group.files.hold(0)); // after a compaction that still runs
             group.worker.shutdown();
             group.background.shutdown();
         }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.LogPosition;
+import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.replication.log.Entry;
 import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
@@ -44,6 +45,7 @@ final class StoredRaftLog extends RaftLogBase {
     private final Events events;
     private final NodeTasks tasks;
     private final Followers followers;
+    private final ServerBudget.Part recent;
 
     /** The writes of this server until Ratis has applied them, which is when it completes their requests. */
     private final Map<Long, LogEntryProto> ownWrites = new ConcurrentHashMap<>();
@@ -63,7 +65,8 @@ final class StoredRaftLog extends RaftLogBase {
             long committed,
             Events events,
             NodeTasks tasks,
-            Followers followers) {
+            Followers followers,
+            ServerBudget.Part recent) {
         super(division.getMemberId(), () -> committed, division.getRaftServer().getProperties());
         this.store = store;
         this.syncer = syncer;
@@ -72,6 +75,7 @@ final class StoredRaftLog extends RaftLogBase {
         this.events = events;
         this.tasks = tasks;
         this.followers = followers;
+        this.recent = recent;
     }
 
     /**
@@ -107,7 +111,8 @@ final class StoredRaftLog extends RaftLogBase {
     /** A configuration waits for the leader's disk, so that no restart takes the leader back to other members. */
     private long lastAheadOfDisk(long majorityIndex) {
         long last = store.durable();
-        for (Entry entry : store.recent(last + 1, majorityIndex, AHEAD_BYTES_MAX)) {
+        recent.hold(store.recentBytes()); // the syncer does not report while the disk stalls
+        for (Entry entry : store.recent(last + 1, majorityIndex, (int) recent.limit(AHEAD_BYTES_MAX))) {
             if (entry.tag() == Entry.MEMBERS) {
                 break;
             }

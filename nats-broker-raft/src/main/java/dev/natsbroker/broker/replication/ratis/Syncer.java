@@ -106,6 +106,7 @@ final class Syncer {
         long settleNanos = group.nanos(SETTLE_TICKS);
         if (System.nanoTime() - settledNanos >= Math.max(settleNanos, SYNCS_PER_SETTLING * lastSyncNanos)) {
             onDevice(() -> store.settle(settledIndex == store.durable()));
+            store.limitRecent(group.recent);
             settledIndex = store.durable();
             settledNanos = System.nanoTime();
         }
@@ -124,6 +125,7 @@ final class Syncer {
         releaseWaiters();
         onSynced.run();
         onDevice(store::markSynced);
+        store.limitRecent(group.recent);
     }
 
     private boolean isFirstWaiterDue() {

@@ -72,7 +72,8 @@ final class TestGroup extends GroupOfLogs<TestMember> {
 
     private void open(TestMember member, boolean isBootstrapping) {
         Disk disk = new DegradedDisk(member.disk, member.faults);
-        var consensus = new RatisConsensus(member.name, network.endOf(member.name), member, tuningOf(member), disk);
+        var consensus = new RatisConsensus(
+                new Host(member.name, network.endOf(member.name), member, tuningOf(member), disk, member.budgets));
         var membership = new Membership(
                 "group", placeOf(member), initialMembers, isBootstrapping, "s0", member.checkpoint, EntryData.NONE);
         member.open(invariants, listener -> {

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.disk.DegradedDisk;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.LogOwner;
 import dev.natsbroker.broker.replication.OperatorLog;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,6 +17,7 @@ final class TestMember extends LogOwner implements OperatorLog {
     final List<String> leaderChanges = new CopyOnWriteArrayList<>();
 
     final DegradedDisk.Faults faults = new DegradedDisk.Faults();
+    final LogBudgets budgets = new LogBudgets(() -> new ServerBudget(ServerBudget.USUAL_GROUPS));
     SimulatedDisk disk;
 
     TestMember(String name, long seed) {
