@@ -172,6 +172,7 @@ final class PackageTable {
                 "jetstream.store.file.segment");
         streamRow(
                 "jetstream.engine.log",
+                "replication",
                 "jetstream.blob",
                 "jetstream.stream.core",
                 "jetstream.store.file",
@@ -197,6 +198,7 @@ final class PackageTable {
                         "jetstream.store.file.lsm",
                         "jetstream.store.memory",
                         "jetstream.partition",
+                        "replication",
                         "account",
                         "routing"));
         row("jetstream.peer", "replication", "jetstream.model", "json", "runtime");

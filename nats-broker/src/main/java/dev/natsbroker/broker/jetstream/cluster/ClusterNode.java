@@ -25,6 +25,7 @@ import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jetstream.replica.ReplicaBudgets;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -471,6 +472,7 @@ public final class ClusterNode {
                 setup.disk(),
                 setup.storage().background(),
                 parts.checkpointBytes(),
+                new ReplicaBudgets(parts.fullGroupsOnDisk()),
                 setup.storage().journal().blobs(),
                 setup.log());
         ClusterContext cluster =

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param consensus opens replicated logs
  * @param clusterClock the clock for timeouts between servers
  * @param checkpointBytes the log bytes after which a replica writes a checkpoint
+ * @param fullGroupsOnDisk how many times {@code checkpointBytes} all replicas have together
  * @param topology the current state of routes and gateways
  * @param tags the server's tags now
  * @param returnsLeaders whether groups return to their homes, as the options say now
@@ -31,6 +32,7 @@ public record ClusterParts(
         Consensus consensus,
         ClusterClock clusterClock,
         long checkpointBytes,
+        int fullGroupsOnDisk,
         Supplier<Topology> topology,
         Supplier<List<String>> tags,
         BooleanSupplier returnsLeaders,

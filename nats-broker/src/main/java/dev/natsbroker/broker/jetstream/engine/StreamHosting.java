@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ public final class StreamHosting {
     private final List<JetStreamRecovery.Recovered> stored;
     private final Path directory;
     private final AtomicInteger turn = new AtomicInteger();
+    private final ServerBudget unwritten = ServerBudget.ofHeap();
 
     StreamHosting(
             JetStreamSetup setup,
@@ -50,6 +52,9 @@ public final class StreamHosting {
         this.backlogs = lanes.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         LaneResources::lane, any -> setup.laneFactory().backlogSpace()));
+        ServerBudget ofMessages = ServerBudget.ofHeap();
+        ServerBudget ofBuffers = ServerBudget.ofHeap();
+        backlogs.values().forEach(space -> space.shareWithLanes(ofMessages, ofBuffers));
         this.stored = stored;
         this.directory = directory;
     }
@@ -89,7 +94,8 @@ public final class StreamHosting {
                 host,
                 new LaneLog(host.number(), shared, setup.log()),
                 log,
-                new LogScheduler(lane, window, Objects.requireNonNull(backlogs.get(lane))));
+                new LogScheduler(lane, window, Objects.requireNonNull(backlogs.get(lane))),
+                unwritten.newPart());
     }
 
     public int laneCount() {
@@ -140,23 +146,33 @@ public final class StreamHosting {
 
     /** A replicated log on a lane, with the responses that wait for its commits. Owned by the lane. */
     public static final class AttachedLog {
-        /** How much the streams of the log may hold in memory only. */
+        /** How much the streams of the log may hold in memory only. A log keeps the part that it gets when it is attached. */
         private static final long UNWRITTEN_BYTES_MAX = 4 << 20;
 
         private final LaneStores stores;
         private final LaneResources lane;
         private final LaneLog log;
         private final LogScheduler shares;
+        private final ServerBudget.Part unwritten;
 
-        AttachedLog(LaneStores stores, LaneResources lane, LaneLog log, SharedLog opened, LogScheduler shares) {
+        AttachedLog(
+                LaneStores stores,
+                LaneResources lane,
+                LaneLog log,
+                SharedLog opened,
+                LogScheduler shares,
+                ServerBudget.Part unwritten) {
             this.stores = stores;
             this.lane = lane;
             this.log = log;
             this.shares = shares;
+            this.unwritten = unwritten;
+            long unwrittenBytesMax = unwritten.limit(UNWRITTEN_BYTES_MAX);
+            unwritten.hold(unwrittenBytesMax);
             log.divide(shares);
             log.countIn(stores.heapBudget());
             // A commit takes long enough for the leader to write its streams' files meanwhile.
-            log.opened(opened, new UnwrittenTails(UNWRITTEN_BYTES_MAX, log::isAwaited));
+            log.opened(opened, new UnwrittenTails(unwrittenBytesMax, log::isAwaited));
             lane.add(log);
         }
 
@@ -181,6 +197,7 @@ public final class StreamHosting {
         public void detach() {
             closeBacklogs();
             lane.remove(log);
+            unwritten.hold(0);
         }
     }
 }

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
+import dev.natsbroker.broker.jetstream.replica.ReplicaBudgets;
+import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.vitals.RecentDurations;
 import dev.natsbroker.broker.vitals.Timings;
 import java.nio.ByteBuffer;
@@ -67,6 +69,9 @@ final class BlockLog implements SharedLog, LogWindow {
     private final BlobFiles blobs;
     private final RecentDurations times;
     private final CommitDelay delay;
+    private final ServerBudget.Part unconfirmed;
+    private final ServerBudget.Part buffer;
+    private long unconfirmedBytesMax = UNCONFIRMED_BYTES_MAX;
 
     private ByteBuffer gathered = emptyBlock(BUFFER_BYTES);
     private int gatheredEntries;
@@ -83,6 +88,7 @@ final class BlockLog implements SharedLog, LogWindow {
     private boolean isShared;
     private boolean isDelaying;
     private boolean isOverdue;
+    private boolean isClosed;
     private volatile boolean isFull;
     private volatile boolean hasFailed;
 
@@ -92,6 +98,7 @@ final class BlockLog implements SharedLog, LogWindow {
             long position,
             BlobFiles blobs,
             RecentDurations times,
+            ReplicaBudgets budgets,
             Listener listener) {
         this.clusterClock = clusterClock;
         this.lane = lane;
@@ -100,6 +107,8 @@ final class BlockLog implements SharedLog, LogWindow {
         this.blobs = blobs;
         this.times = times;
         this.delay = new CommitDelay(clusterClock, lane);
+        this.unconfirmed = budgets.unconfirmed().newPart();
+        this.buffer = budgets.blockBuffers().newPart();
         this.listener = listener;
     }
 
@@ -123,6 +132,26 @@ final class BlockLog implements SharedLog, LogWindow {
     /** Accepts no more entries, and discards those not yet proposed. Thread-safe. */
     void abandon() {
         hasFailed = true;
+    }
+
+    /** Called when the stores are closed. */
+    void leaveBudgets() {
+        isClosed = true;
+        unconfirmed.hold(0);
+        buffer.hold(0);
+    }
+
+    /** Runs once per batch and block, so that a message touches nothing that the groups share. */
+    private void reviewBudgets() {
+        if (isClosed) {
+            return;
+        }
+        unconfirmed.hold(position - durable);
+        unconfirmedBytesMax = unconfirmed.limit(UNCONFIRMED_BYTES_MAX);
+        if (position == durable && gathered.capacity() > Math.max(BUFFER_BYTES, buffer.limit(KEPT_BUFFER_BYTES_MAX))) {
+            gathered = emptyBlock(BUFFER_BYTES);
+        }
+        buffer.hold(gathered.capacity() - BUFFER_BYTES);
     }
 
     void full(boolean lacksSpace) {
@@ -159,6 +188,7 @@ final class BlockLog implements SharedLog, LogWindow {
         if (bytes == 0 || term == null) {
             return;
         }
+        reviewBudgets();
         if (bytes >= FULL_BYTES
                 ? term.unconfirmed() < UNCONFIRMED_BLOCKS_MAX
                 : (awaited || isOverdue) && term.unconfirmed() == 0 && !delay.holds(gatheredEntries)) {
@@ -270,6 +300,7 @@ final class BlockLog implements SharedLog, LogWindow {
     private void confirmed(long to) {
 
         durable = to;
+        reviewBudgets();
         listener.durable(to);
     }
 
@@ -290,7 +321,7 @@ final class BlockLog implements SharedLog, LogWindow {
 
     @Override
     public boolean isOverloaded() {
-        return position - durable > UNCONFIRMED_BYTES_MAX;
+        return position - durable > unconfirmedBytesMax;
     }
 
     @Override

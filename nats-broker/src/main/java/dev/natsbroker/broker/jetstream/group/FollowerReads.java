@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowerReads {
     private static final long HELD_BYTES_MAX = 16 << 20;
+    private static final long STEP_BYTES = 64 << 10;
 
     /** Which direct gets the replica answers. */
     public enum Mode {
@@ -41,6 +43,7 @@ public final class FollowerReads {
     private final ReadBarrier barrier;
     private final Supplier<@Nullable GroupStores> stores;
     private final Supplier<CompletableFuture<Void>> drain;
+    private final ServerBudget.Part budget;
     private final Map<Long, Offer> offers = new LinkedHashMap<>();
     private final Map<ReadIndex.Target, DirectGetSubscriber> members = new LinkedHashMap<>();
 
@@ -55,11 +58,19 @@ public final class FollowerReads {
             Lane lane,
             ReadBarrier barrier,
             Supplier<@Nullable GroupStores> stores,
-            Supplier<CompletableFuture<Void>> drain) {
+            Supplier<CompletableFuture<Void>> drain,
+            ServerBudget heldGets) {
         this.lane = lane;
         this.barrier = barrier;
         this.stores = stores;
         this.drain = drain;
+        this.budget = heldGets.newPart();
+    }
+
+    /** The budget counts in steps, so that most requests write to nothing that the groups share. */
+    private void changeHeld(long bytes) {
+        heldBytes += bytes;
+        budget.hold(heldBytes / STEP_BYTES * STEP_BYTES);
     }
 
     /** Offers direct gets from the store numbered {@code copy}, the authoritative one of a stream with this current configuration. */
@@ -179,12 +190,12 @@ public final class FollowerReads {
             review();
             if (phase == Phase.GONE) {
                 request.passOn();
-            } else if (heldBytes + request.memoryBytes() > HELD_BYTES_MAX) {
+            } else if (heldBytes + request.memoryBytes() > budget.limit(HELD_BYTES_MAX)) {
                 request.reject();
             } else {
                 request.holdAt(barrier.nanoTime());
                 held.add(request);
-                heldBytes += request.memoryBytes();
+                changeHeld(request.memoryBytes());
                 if (phase == Phase.JOINED) {
                     await(this, taken + held.size());
                 }
@@ -228,7 +239,7 @@ public final class FollowerReads {
         private HeldGet takeOldest() {
             HeldGet oldest = held.remove();
             taken++;
-            heldBytes -= oldest.memoryBytes();
+            changeHeld(-oldest.memoryBytes());
             return oldest;
         }
 

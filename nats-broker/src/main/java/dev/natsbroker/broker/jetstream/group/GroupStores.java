@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.vitals.RecentDurations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,6 +57,7 @@ final class GroupStores implements BlockLog.Listener {
     private final Replica replica;
     private final BlockLog log;
     private final StreamHosting.AttachedLog attached;
+    private final ServerBudget.Part excess;
     private final StoreFolders folders;
     private final GroupHost host;
     private final Repairs repairs;
@@ -94,7 +96,9 @@ final class GroupStores implements BlockLog.Listener {
         this.lane = lane;
         this.replica = replica;
         this.fence = note.fence();
-        this.log = new BlockLog(context.clusterClock(), lane, note.position(), replica.blobs(), times, this);
+        this.log = new BlockLog(
+                context.clusterClock(), lane, note.position(), replica.blobs(), times, context.budgets(), this);
+        this.excess = context.budgets().excess().newPart();
         this.attached = hosting.attach(lane, log, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory, host.formerCopies());
         this.host = host;
@@ -357,6 +361,13 @@ final class GroupStores implements BlockLog.Listener {
                 && members.values().stream().allMatch(member -> member.copy.entry() == null);
     }
 
+    private void limitExcess(List<? extends JournaledAsset> assets) {
+        long allowed = excess.limit(context.checkpointBytes() / 2);
+        JournaledAsset.limitExcess(assets, allowed);
+        excess.hold(Math.min(
+                allowed, assets.stream().mapToLong(JournaledAsset::excessBytes).sum()));
+    }
+
     ReplicaState.@Nullable Capture capture() {
         if (log.hasFailed()
                 || log.position() < highestStored
@@ -370,7 +381,7 @@ final class GroupStores implements BlockLog.Listener {
         attached.commits().logAll();
         stores.forEach(store -> store.asset().logAll());
         log.propose();
-        JournaledAsset.limitExcess(stores.stream().map(FileStreamStore::asset).toList(), context.checkpointBytes() / 2);
+        limitExcess(stores.stream().map(FileStreamStore::asset).toList());
         List<JournaledAsset.CheckpointWork> works = stores.stream()
                 .filter(store -> store.asset().isDirty())
                 .map(store -> store.asset().checkpoint(log.position()))
@@ -460,6 +471,8 @@ final class GroupStores implements BlockLog.Listener {
         isClosed = true;
         abandon();
         attached.detach();
+        log.leaveBudgets();
+        excess.hold(0);
         members.values().forEach(member -> lane.runSafely(member.store::close));
         dropped.forEach(each -> lane.runSafely(each.store::close));
         return CompletableFuture.allOf(

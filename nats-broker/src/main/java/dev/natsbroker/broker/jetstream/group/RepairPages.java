@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.RepairPage;
 import dev.natsbroker.broker.jetstream.store.file.RepairRequest;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,9 @@ final class RepairPages {
 
     static final Call<Question, byte[]> CALL = new Call<>("repair-page", Question.class, byte[].class);
 
+    /** How many batches a group fetches at a time. */
+    static final int STORES_AT_ONCE = 4;
+
     /** A batch becomes a segment file, and is held in memory until then. */
     private static final int BATCH_BYTES = 8 << 20;
 
@@ -45,12 +49,15 @@ final class RepairPages {
     private final ReplicaContext context;
     private final Executor lane;
     private final Call<Question, byte[]> call;
+    private final ServerBudget.Part budget;
     private final Map<String, PageSize> sizes = new HashMap<>();
+    private long heldBytes;
 
     RepairPages(ReplicaContext context, Executor lane, String group) {
         this.context = context;
         this.lane = lane;
         this.call = CALL.about(group);
+        this.budget = context.budgets().repairBatches().newPart();
     }
 
     /** This replica's response, once all the data in it is committed. */
@@ -70,14 +77,24 @@ final class RepairPages {
     }
 
     int bytesMax(String server) {
-        return sizeFor(server).bytes();
+        return (int) Math.min(sizeFor(server).bytes(), budget.room(BATCH_BYTES) / STORES_AT_ONCE);
     }
 
     private PageSize sizeFor(String server) {
         return sizes.computeIfAbsent(server, any -> new PageSize());
     }
 
-    /** Fails only if the first page cannot be fetched. */
+    /** Called when a batch is written or dropped. */
+    void release(Batch batch) {
+        changeHeld(-batch.bytes);
+    }
+
+    private void changeHeld(long bytes) {
+        heldBytes += bytes;
+        budget.hold(heldBytes);
+    }
+
+    /** Fails only if the first page cannot be fetched. The batch has to be {@linkplain #release released}. */
     CompletableFuture<Batch> fetch(String server, Question first) {
         return fetch(
                 server,
@@ -91,9 +108,11 @@ final class RepairPages {
             RepairPage page = RepairPage.read(answer, question.request);
             before.pages.add(page);
             Batch batch = new Batch(before.pages, before.bytes + answer.length);
+            changeHeld(answer.length);
             if (question.request.part() != RepairPart.MESSAGES
                     || page.end() == question.request.to()
                     || batch.bytes >= BATCH_BYTES
+                    || heldBytes >= budget.room(BATCH_BYTES)
                     || context.clusterClock().hasPassed(BATCH_TIME, begin)) {
                 return CompletableFuture.completedFuture(batch);
             }

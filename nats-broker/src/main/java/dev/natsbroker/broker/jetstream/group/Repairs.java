@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * except where noted.
  */
 final class Repairs {
-    private static final int STORES_AT_ONCE = 4;
     private static final Duration RETRY = Duration.ofMillis(500);
 
     /** How long a page waits for this replica to apply the log as far as the page's source had. */
@@ -148,7 +147,7 @@ final class Repairs {
     }
 
     private void proceed() {
-        while (!isClosed && running < STORES_AT_ONCE && !waiting.isEmpty()) {
+        while (!isClosed && running < RepairPages.STORES_AT_ONCE && !waiting.isEmpty()) {
             Turn turn = waiting.remove();
             String server = turn.round.server();
             if (isGone(turn.member) || turn.member.store().isComplete()) {
@@ -214,7 +213,8 @@ final class Repairs {
         }
         return pages.fetch(server, new RepairPages.Question(turn.member.number(), stores.position(), request))
                 .thenCompose(batch -> attempts.repeat(LAG_MAX, () -> tryToTake(turn, request, batch))
-                        .thenCompose(taking -> taking));
+                        .thenCompose(taking -> taking)
+                        .whenComplete((done, failure) -> pages.release(batch)));
     }
 
     /** Fails until the store has all that the pages know of, and no checkpoint runs. */

@@ -76,7 +76,8 @@ public final class StreamGroup implements ReplicaState {
         this.readIndex = ReadIndex.CALL.about(name);
         this.repairPage = RepairPages.CALL.about(name);
         this.barrier = new ReadBarrier(context, lane, replica, readIndex, this::committedPosition);
-        this.reads = new FollowerReads(lane, barrier, () -> stores, host::drain);
+        this.reads = new FollowerReads(
+                lane, barrier, () -> stores, host::drain, context.budgets().heldGets());
         this.exports = new StoreExports(context, lane, replica, () -> stores);
         this.imports = new StoreImports(ImportedFolders.of(context.disk(), directory));
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.replication.LogPosition;
+import dev.natsbroker.broker.replication.ServerBudget;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ final class Checkpoints {
     private final ReplicaScope replica;
     private final ReplicaContext context;
     private final AtomicLong bytesSince = new AtomicLong();
+    private final ServerBudget.Part budget;
     private final AtomicBoolean hasErased = new AtomicBoolean();
     private volatile Manifest last = Manifest.EMPTY;
     private volatile @Nullable Instant writtenAt;
@@ -47,6 +49,7 @@ final class Checkpoints {
     Checkpoints(ReplicaScope replica) {
         this.replica = replica;
         this.context = replica.context();
+        this.budget = context.budgets().sinceCheckpoint().newPart();
         this.erasureBegunAt = context.clusterClock().nanoTime() - ERASURE_INTERVAL.toNanos();
     }
 
@@ -54,6 +57,7 @@ final class Checkpoints {
     void startAt(Manifest manifest) {
         last = manifest;
         bytesSince.set(0);
+        budget.hold(0);
         begunAt = context.clusterClock().nanoTime();
     }
 
@@ -93,7 +97,16 @@ final class Checkpoints {
 
     /** Counts a block that the last checkpoint does not hold. */
     void grown(long bytes) {
-        bytesSince.addAndGet(bytes);
+        budget.hold(bytesSince.addAndGet(bytes));
+    }
+
+    /** Called when the replica is closed, perhaps without a last checkpoint. */
+    void close() {
+        budget.hold(0);
+    }
+
+    private boolean isLogFull() {
+        return bytesSince.get() >= budget.limit(context.checkpointBytes());
     }
 
     void request() {
@@ -108,7 +121,7 @@ final class Checkpoints {
 
     /** Whether the running checkpoint is waited for, if only by the next one. Thread-safe. */
     boolean isUrgent() {
-        return isAwaited || hasErased.get() || bytesSince.get() >= context.checkpointBytes();
+        return isAwaited || hasErased.get() || isLogFull();
     }
 
     void requestLater() {
@@ -128,7 +141,7 @@ final class Checkpoints {
         return !isRunning
                 && (isRequested
                         || hasErased.get() && context.clusterClock().hasPassed(ERASURE_INTERVAL, erasureBegunAt)
-                        || bytesSince.get() >= context.checkpointBytes()
+                        || isLogFull()
                         || (bytesSince.get() > 0 || isRequestedLater)
                                 && context.clusterClock().hasPassed(INTERVAL, begunAt));
     }

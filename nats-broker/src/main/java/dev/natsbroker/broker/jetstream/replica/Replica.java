@@ -447,6 +447,7 @@ public final class Replica {
     }
 
     private CompletableFuture<Void> closeLog() {
+        checkpoints.close();
         return context.write(lane, log()::close).whenComplete((done, failure) -> closed.complete(null));
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
  * @param disk the file layer
  * @param background runs blocking disk I/O
  * @param checkpointBytes the log bytes after which a checkpoint is written
+ * @param budgets what limits the replicas together
  * @param blobOptions which records of a log go to blob files
  * @param log the operational log
  */
@@ -41,6 +42,7 @@ public record ReplicaContext(
         Disk disk,
         Executor background,
         long checkpointBytes,
+        ReplicaBudgets budgets,
         BlobOptions blobOptions,
         ServerLog log) {
     /** Blocking disk I/O with a result. */

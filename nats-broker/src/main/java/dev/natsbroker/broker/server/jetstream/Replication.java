@@ -13,6 +13,7 @@ import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.replication.OperatorLog;
+import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.replication.network.SystemNetwork;
 import dev.natsbroker.broker.replication.ratis.RatisConsensus;
 import dev.natsbroker.broker.replication.ratis.Tuning;
@@ -89,6 +90,7 @@ final class Replication implements AutoCloseable {
                 consensus,
                 ClusterClock.real(electionTimeout),
                 ClusterParts.CHECKPOINT_BYTES,
+                ServerBudget.USUAL_GROUPS,
                 topology,
                 () -> broker.options().identity().tags(),
                 () -> broker.options().get(JetStreamKeys.RETURN_LEADERS),

@@ -198,6 +198,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         consensus,
                         world,
                         world.any(world.checkpointBytes),
+                        Integer.MAX_VALUE,
                         () -> topology(expected),
                         List::of,
                         () -> world.returnsLeaders,

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine.log;
 
+import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.runtime.HeapAllowance;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
@@ -12,6 +13,7 @@ public final class BacklogSpace {
 
     private static final int SPARE_CHUNKS_MAX = 256;
     private static final int KEPT_SCRATCH_BYTES_MAX = 2 << 20;
+    private static final int KEPT_BYTES_MAX = SPARE_CHUNKS_MAX * CHUNK_BYTES + KEPT_SCRATCH_BYTES_MAX;
 
     /** Publishers that wait for their acknowledgements rarely have this much in flight, so they are not paused. */
     private static final long CROWDED_BYTES = 16L << 20;
@@ -21,15 +23,50 @@ public final class BacklogSpace {
     private byte[] scratch = {};
     private long bytes;
     private int backlogs;
+    private long crowdedBytes;
+    private long fullBytes;
+    private ServerBudget.Part waiting = new ServerBudget(1).newPart();
+    private ServerBudget.Part kept = new ServerBudget(1).newPart();
     private final HeapAllowance allowance = new HeapAllowance(HeapPlan.WAITING_PUBLISHES, () -> bytes);
 
     public BacklogSpace(long bytesMax) {
         this.bytesMax = bytesMax;
+        review();
     }
 
     /** Makes it share the heap with the other uses of {@code budget}. */
     public void countIn(HeapBudget budget) {
         allowance.countIn(budget);
+    }
+
+    /** Makes it share these budgets with the other lanes: one for the messages, and one for the buffers that are kept for reuse. Called before its use. */
+    public void shareWithLanes(ServerBudget ofMessages, ServerBudget ofBuffers) {
+        waiting = ofMessages.newPart();
+        kept = ofBuffers.newPart();
+    }
+
+    /** Called at the end of a batch, so that a message touches nothing that the lanes share. */
+    void review() {
+        waiting.hold(bytes);
+        crowdedBytes = waiting.limit(Math.min(CROWDED_BYTES, bytesMax / 2));
+        fullBytes = waiting.limit(bytesMax);
+        if (kept.isShared()) {
+            dropBuffersBeyond(kept.limit(KEPT_BYTES_MAX));
+        }
+        kept.hold(keptBytes());
+    }
+
+    private void dropBuffersBeyond(long limit) {
+        while (keptBytes() > limit && !spare.isEmpty()) {
+            spare.remove();
+        }
+        if (keptBytes() > limit && backlogs == 0) {
+            scratch = new byte[0];
+        }
+    }
+
+    private long keptBytes() {
+        return (long) spare.size() * CHUNK_BYTES + scratch.length;
     }
 
     byte[] takeChunk() {
@@ -67,11 +104,11 @@ public final class BacklogSpace {
 
     /** Whether publishers have to pause. */
     boolean isCrowded() {
-        return bytes > Math.min(CROWDED_BYTES, bytesMax / 2) || !allowance.allows(bytes);
+        return bytes > crowdedBytes || !allowance.allows(bytes);
     }
 
     /** Whether messages have to be rejected. */
     boolean isFull() {
-        return bytes >= bytesMax;
+        return bytes >= fullBytes;
     }
 }

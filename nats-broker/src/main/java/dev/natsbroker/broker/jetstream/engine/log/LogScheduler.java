@@ -72,6 +72,7 @@ public final class LogScheduler {
     /** Called at the end of each batch, when the log has sent what it can. */
     void review() {
         isDoubtReviewed = false;
+        space.review();
         boolean congested = window.isOverloaded() || space.isCrowded();
         if (isCongested != congested) {
             isCongested = congested;
@@ -118,5 +119,6 @@ public final class LogScheduler {
         while (!waiting.isEmpty()) {
             serveFirst();
         }
+        space.review();
     }
 }
