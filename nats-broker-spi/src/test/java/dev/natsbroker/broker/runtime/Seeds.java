@@ -10,6 +10,9 @@ import java.util.stream.LongStream;
  * others: a number, a range such as {@code 1..10000}, or {@code random}.
  */
 public final class Seeds {
+    /** From this seed on, simulations also draw the numbers of event loops and lanes. Most random seeds are among them. */
+    public static final long FIRST_VARIED = 100_000_000;
+
     static final String PROPERTY = "test.seed";
     private static final long FIXED = 20_261_125;
 
@@ -36,7 +39,18 @@ public final class Seeds {
         if (wanted != null) {
             return parse(wanted);
         }
-        return LongStream.range(first, first + ("full".equals(System.getProperty("test.tier")) ? count : 1));
+        return LongStream.range(first, first + (isFullTier() ? count : 1));
+    }
+
+    /** The further seeds of a sweep in the full tier, unless others are wanted. */
+    static LongStream varied(int count) {
+        return System.getProperty(PROPERTY) == null && isFullTier()
+                ? LongStream.range(FIRST_VARIED, FIRST_VARIED + count)
+                : LongStream.empty();
+    }
+
+    private static boolean isFullTier() {
+        return "full".equals(System.getProperty("test.tier"));
     }
 
     static LongStream parse(String wanted) {

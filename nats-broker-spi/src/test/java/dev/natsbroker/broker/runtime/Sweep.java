@@ -27,15 +27,27 @@ public @interface Sweep {
 
     long first() default 1;
 
+    /** How many further seeds the full tier runs, from {@link Seeds#FIRST_VARIED} on. */
+    int varied() default 0;
+
     /** Prints the seeds, since Maven's summary shows only the number of an invocation. */
     final class Provider extends AnnotationBasedArgumentsProvider<Sweep> {
         @Override
         protected Stream<Arguments> provideArguments(
                 ParameterDeclarations parameters, ExtensionContext context, Sweep sweep) {
-            long[] seeds = Seeds.sweep(sweep.first(), sweep.value()).toArray();
-            String range = seeds.length == 1 ? "" + seeds[0] : seeds[0] + ".." + seeds[seeds.length - 1];
-            System.out.println(context.getRequiredTestClass().getSimpleName() + " -Dtest.seed=" + range);
-            return LongStream.of(seeds).mapToObj(Arguments::of);
+            return LongStream.concat(
+                            printed(Seeds.sweep(sweep.first(), sweep.value()), context),
+                            printed(Seeds.varied(sweep.varied()), context))
+                    .mapToObj(Arguments::of);
+        }
+
+        private static LongStream printed(LongStream rising, ExtensionContext context) {
+            long[] seeds = rising.toArray();
+            if (seeds.length > 0) {
+                String range = seeds.length == 1 ? "" + seeds[0] : seeds[0] + ".." + seeds[seeds.length - 1];
+                System.out.println(context.getRequiredTestClass().getSimpleName() + " -Dtest.seed=" + range);
+            }
+            return LongStream.of(seeds);
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  */
 class RandomMeshTest {
 
-    @Sweep(50)
+    @Sweep(value = 50, varied = 10)
     void shouldConnectEachServerToEachOther(long seed) {
         try (SimulatedNetwork network = SimulatedNetwork.planned(seed, RandomMeshTest::anyCluster)) {
             Scheduler scheduler = network.scheduler();

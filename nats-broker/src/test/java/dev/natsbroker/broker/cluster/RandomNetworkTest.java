@@ -41,7 +41,7 @@ class RandomNetworkTest {
     /** One of so many seeds runs twice. */
     private static final int REPEATED = 10;
 
-    @Sweep(20)
+    @Sweep(value = 20, varied = 5)
     void shouldDeliverAsOneServerWouldAndRepeatItself(long seed) {
         long history = run(seed);
 

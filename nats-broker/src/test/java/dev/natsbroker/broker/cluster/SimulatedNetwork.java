@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.runtime.ThreadCounts;
 import dev.natsbroker.broker.transport.simulation.Line;
 import dev.natsbroker.broker.transport.simulation.Scheduler;
 import dev.natsbroker.broker.transport.simulation.SimulatedHost;
@@ -31,6 +32,8 @@ final class SimulatedNetwork implements AutoCloseable {
         this.scheduler = new Scheduler(random);
         this.wires = new Wires(scheduler, DELAYS.get(random.nextInt(DELAYS.size())));
         this.topology = shape.apply(wires);
+        ThreadCounts loops = new ThreadCounts(seed, "event loops");
+        topology.servers().forEach(server -> server.takeLoopsFrom(loops));
         this.clients = wires.boot("clients", "192.0.2.200", 1);
     }
 

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.ThreadCounts;
 import dev.natsbroker.broker.transport.simulation.Scheduler;
 import dev.natsbroker.broker.transport.simulation.SimulatedHost;
 import dev.natsbroker.broker.transport.simulation.Wires;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ final class SimulatedServer {
     private final Wires wires;
     private final Scheduler scheduler;
     private String conf = "";
+    private IntUnaryOperator loops = IntUnaryOperator.identity();
     private @Nullable Running running;
 
     private record Running(SimulatedHost host, SimulatedMachine machine, NatsBroker broker) {}
@@ -82,8 +85,13 @@ final class SimulatedServer {
                 .options();
     }
 
+    void takeLoopsFrom(ThreadCounts counts) {
+        loops = counts::nextOr;
+    }
+
     void start() {
-        SimulatedHost host = wires.boot(name, address, 1 + scheduler.random().nextInt(3));
+        SimulatedHost host = wires.boot(
+                name, address, loops.applyAsInt(1 + scheduler.random().nextInt(3)));
         SimulatedMachine machine = new SimulatedMachine(host);
         running =
                 new Running(host, machine, machine.start(options(), scheduler.clock(), scheduler.random(), new Log()));

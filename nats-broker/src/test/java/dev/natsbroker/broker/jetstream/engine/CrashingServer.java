@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.ThreadCounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public final class CrashingServer implements FaultyServers {
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private final Map<String, Consumer<Answer>> inboxes = new HashMap<>();
     private final EngineLife.Shape shape;
+    private final ThreadCounts lanes;
     private final Map<String, Runnable> exported = new TreeMap<>();
     private final List<EngineLife.Heard> leaving = new ArrayList<>();
     private EngineLife server;
@@ -44,6 +46,7 @@ public final class CrashingServer implements FaultyServers {
     public CrashingServer(long seed, boolean isEncrypted) throws IOException {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.shape = SHAPE.encrypted(isEncrypted);
+        this.lanes = new ThreadCounts(seed, "lanes");
         SimulatedDisk disk = new SimulatedDisk(seed);
         disk.createDirectories(EngineLife.STORE);
         disk.syncDirectory(EngineLife.STORE.getParent());
@@ -51,7 +54,8 @@ public final class CrashingServer implements FaultyServers {
     }
 
     private EngineLife start(SimulatedDisk disk) {
-        EngineLife life = new EngineLife(disk, clock, shape, random.nextLong(), this::hear);
+        EngineLife life = new EngineLife(
+                disk, clock, shape.withLanes(lanes.nextOr(shape.lanes())), random.nextLong(), this::hear);
         try {
             life.start();
         } catch (IOException e) {

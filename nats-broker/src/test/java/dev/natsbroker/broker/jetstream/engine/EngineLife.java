@@ -82,6 +82,10 @@ final class EngineLife implements AutoCloseable {
             return new Shape(lanes, syncAlways, journal.withBlobs(blobs), files, isEncrypted);
         }
 
+        Shape withLanes(int count) {
+            return new Shape(count, syncAlways, journal, files, isEncrypted);
+        }
+
         Shape encrypted(boolean encrypts) {
             return new Shape(lanes, syncAlways, journal, files, encrypts);
         }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.ThreadCounts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,7 @@ final class EngineSimulation {
     private final ManualClock clock = new ManualClock(TrueTime.START);
     private final Map<String, StreamModel> streams = new TreeMap<>();
     private EngineLife.Shape shape;
+    private final ThreadCounts lanes;
     private final EngineClient client;
     private SimulatedDisk disk;
     private boolean faulty;
@@ -66,6 +68,11 @@ final class EngineSimulation {
         disk.syncDirectory(EngineLife.STORE.getParent());
         client = new EngineClient(random, clock, streams);
         hasBadClock = seed % 3 == 0;
+        lanes = new ThreadCounts(seed, "lanes");
+    }
+
+    private EngineLife.Shape nextShape() {
+        return shape.withLanes(lanes.nextOr(shape.lanes()));
     }
 
     /** What the client has done and heard. */
@@ -130,7 +137,8 @@ final class EngineSimulation {
 
     /** One life without a crash, in which the streams write to other logs than the journals. */
     void runOn(LogSource logs) throws IOException {
-        try (EngineLife server = new EngineLife(disk, clock, shape, random.nextLong(), client, journals -> logs)) {
+        try (EngineLife server =
+                new EngineLife(disk, clock, nextShape(), random.nextLong(), client, journals -> logs)) {
             server.start();
             client.begin(server);
             for (int i = 0; i < STEPS_ON_OTHER_LOGS; i++) {
@@ -158,7 +166,7 @@ final class EngineSimulation {
     /** Starts the server, which may crash in the middle of that. */
     private EngineLife start() throws IOException {
         while (true) {
-            EngineLife server = new EngineLife(disk, clock, shape, random.nextLong(), client);
+            EngineLife server = new EngineLife(disk, clock, nextShape(), random.nextLong(), client);
             boolean power = random.nextBoolean();
             if (random.nextInt(3) == 0) {
                 disk.takeImageAfter(random.nextInt(80), power);

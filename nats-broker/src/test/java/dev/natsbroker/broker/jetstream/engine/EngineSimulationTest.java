@@ -7,17 +7,17 @@ import org.junit.jupiter.api.Tag;
 /** Nothing that was acknowledged is lost, whenever the server or its machine ends. */
 @Tag("full")
 class EngineSimulationTest {
-    @Sweep(60)
+    @Sweep(value = 60, varied = 20)
     void shouldKeepWhatItHasAcknowledged(long seed) throws Exception {
         new EngineSimulation(seed).run();
     }
 
-    @Sweep(15)
+    @Sweep(value = 15, varied = 4)
     void shouldPassNoMessageThatItCannotRead(long seed) throws Exception {
         new EngineSimulation(seed).runWithReadErrors();
     }
 
-    @Sweep(20)
+    @Sweep(value = 20, varied = 4)
     void shouldKeepItWhenEncrypted(long seed) throws Exception {
         new EngineSimulation(seed).runEncryptedFrom(0);
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 /** The rules of {@link KeyedWorkModel} and {@link AllFeaturesModel} on one server that crashes. */
 @Tag("full")
 class KeyedWorkSimulationTest {
-    @Sweep(20)
+    @Sweep(value = 20, varied = 4)
     void shouldKeepOrderAndEachPoisonMessageInOnePlace(long seed) throws IOException {
         CrashingServer server = new CrashingServer(seed, false);
 
@@ -16,7 +16,7 @@ class KeyedWorkSimulationTest {
         server.stop();
     }
 
-    @Sweep(30)
+    @Sweep(value = 30, varied = 8)
     void shouldAccountForEveryMessageWithAllFeaturesTogether(long seed) throws IOException {
         CrashingServer server = new CrashingServer(seed, seed % 3 == 0);
 

@@ -32,7 +32,7 @@ class ProducerRecoveryTest {
     private static final EngineLife.Shape SHAPE =
             new EngineLife.Shape(1, true, JournalOptions.DEFAULTS, FileStoreOptions.DEFAULT);
 
-    @Sweep(10)
+    @Sweep(value = 10, varied = 4)
     void shouldStoreEachNumberOnceThroughKillsAndPowerFailures(long seed) throws IOException {
         CrashingServer server = new CrashingServer(seed, seed % 3 == 0);
 

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class BusyThread implements LaneHost {
     private final LaneHost thread;
     private final List<Runnable> held = new ArrayList<>();
+    private final List<BusyThread> companions = new ArrayList<>();
     private boolean isBusy;
 
     BusyThread(LaneHost thread) {
@@ -19,7 +20,20 @@ final class BusyThread implements LaneHost {
     /** Runs the tasks that are given to it during {@code meanwhile} only afterwards. */
     void busyDuring(Runnable meanwhile) {
         isBusy = true;
+        companions.forEach(each -> each.isBusy = true);
         meanwhile.run();
+        resume();
+        companions.forEach(BusyThread::resume);
+    }
+
+    /** Wraps another thread, which is busy whenever this one is. */
+    BusyThread companion(LaneHost other) {
+        BusyThread companion = new BusyThread(other);
+        companions.add(companion);
+        return companion;
+    }
+
+    private void resume() {
         isBusy = false;
         held.forEach(thread::execute);
         held.clear();

@@ -20,7 +20,7 @@ class ClusterSimulationTest {
 
     private static final int STORY_LINES = Integer.getInteger("simulation.lines", 60);
 
-    @Sweep(40)
+    @Sweep(value = 40, varied = 12)
     void shouldKeepWhatWasAcknowledgedOnEveryReplica(long seed) {
         run(new ClusterSimulation(seed), seed);
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 /** The rules of {@link KeyedWorkModel} and {@link AllFeaturesModel} on replicas. */
 @Tag("full")
 class ReplicatedKeyedWorkTest {
-    @Sweep(6)
+    @Sweep(value = 6, varied = 2)
     void shouldKeepOrderAndEachPoisonMessageInOnePlace(long seed) {
         FaultyCluster cluster = new FaultyCluster(seed, false);
 
@@ -17,7 +17,7 @@ class ReplicatedKeyedWorkTest {
         cluster.assertNoFaults();
     }
 
-    @Sweep(8)
+    @Sweep(value = 8, varied = 3)
     void shouldAccountForEveryMessageWithAllFeaturesTogether(long seed) {
         FaultyCluster cluster = new FaultyCluster(seed, seed % 3 == 0);
 

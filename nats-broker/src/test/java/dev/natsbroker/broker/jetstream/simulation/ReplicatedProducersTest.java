@@ -36,7 +36,7 @@ import tools.jackson.databind.JsonNode;
 class ReplicatedProducersTest {
     private static final Duration CHECKPOINTED = Duration.ofSeconds(70);
 
-    @Sweep(6)
+    @Sweep(value = 6, varied = 2)
     void shouldStoreEachNumberOnceThroughCrashesNewLeadersAndMoves(long seed) {
         FaultyCluster cluster = new FaultyCluster(seed, false);
 

@@ -64,6 +64,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -166,15 +167,17 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .maxMemoryBytes(1L << 20)
                 .build();
         AgreedClock clock = new AgreedClock(this);
+        List<BusyThread> hosts = new ArrayList<>(List.of(streamThread));
+        List<RouterPublishers> ofLanes = new ArrayList<>(List.of(new RouterPublishers(router(1))));
+        for (int count = world.lanes.getAsInt(); hosts.size() < count; ) {
+            ofLanes.add(new RouterPublishers(router(2 + hosts.size()))); // after that of the control lane
+            hosts.add(streamThread.companion(new SimulatedThread(world, this)));
+        }
+        if (hosts.size() > 1) {
+            world.tell(name + " has " + hosts.size() + " lanes");
+        }
         LaneFactory lanes = new LaneFactory(
-                options,
-                List.of(streamThread),
-                List.of(new RouterPublishers(router(1))),
-                clock,
-                world.random,
-                this,
-                JetStreamInterceptor.NONE,
-                new MemoryWatch(this));
+                options, hosts, ofLanes, clock, world.random, this, JetStreamInterceptor.NONE, new MemoryWatch(this));
         LaneIntake intake = lanes.intake(control);
         engine = JetStream.start(new JetStreamSetup(
                 options,
@@ -198,7 +201,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         consensus,
                         world,
                         world.any(world.checkpointBytes),
-                        Integer.MAX_VALUE,
+                        world.fullGroupsOnDisk,
                         () -> topology(expected),
                         List::of,
                         () -> world.returnsLeaders,

@@ -38,7 +38,7 @@ class TwoReplicasSimulationTest {
     private SimulatedClient client;
     private int published;
 
-    @Sweep(8)
+    @Sweep(value = 8, varied = 2)
     void shouldLoseNothingThatWasAcknowledged(long seed) {
         cluster = new ClusterSimulation(seed, List.of(2, 3)).found();
         world = cluster.world;

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.SimulationTrace;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+import dev.natsbroker.broker.runtime.ThreadCounts;
 import dev.natsbroker.broker.vitals.BadDisks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The time, the chance and the servers of a simulation. Everything that happens is an event in one queue. */
@@ -58,6 +60,12 @@ final class World implements ClusterClock {
 
     /** A server draws from these after how much log it writes a checkpoint. */
     List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
+
+    /** How many times that much log the groups of a server may have together. */
+    int fullGroupsOnDisk;
+
+    /** Gives the number of lanes for each start of a server. */
+    IntSupplier lanes;
 
     /** Whether a leadership transfer fails now and then. */
     boolean failsTransfers = true;
@@ -100,6 +108,10 @@ final class World implements ClusterClock {
         this.indexes = seed % 2 == 0 ? IndexSizes.TINY : IndexSizes.LARGE;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.secrets = new Random(seed);
+        ThreadCounts counts = new ThreadCounts(seed, "lanes");
+        this.lanes = () -> counts.nextOr(1);
+        // Few runs have more groups than a real server has allowances.
+        this.fullGroupsOnDisk = counts.isVaried() ? 2 : Integer.MAX_VALUE;
     }
 
     @Override
