@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device gets the same treatment with any number of event loops. */
+@SuppressWarnings("try") // a loop is held for the length of a block
 class MqttLoopsTest extends MqttPortFixture {
     /** For which an MQTT 5 client gets a property, so that its own loop has to write the message. */
     private static final String HEADER = "NATS/1.0\r\nunit: C\r\n\r\n";
