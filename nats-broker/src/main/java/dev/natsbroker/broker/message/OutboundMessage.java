@@ -9,6 +9,9 @@ import java.util.Arrays;
  * needed, {@link #close}.
  */
 public final class OutboundMessage {
+    /** Each loop and lane keeps its largest message, so a large buffer is not doubled. */
+    private static final int GROWTH_MAX = 64 << 10;
+
     private final Message view = new Message();
     private byte[] bytes = new byte[128];
     private int length;
@@ -173,7 +176,7 @@ public final class OutboundMessage {
 
     private void ensure(int space) {
         if (bytes.length - length < space) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + space));
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length + Math.min(bytes.length, GROWTH_MAX), length + space));
         }
     }
 }
