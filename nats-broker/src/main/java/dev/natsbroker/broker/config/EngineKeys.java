@@ -15,7 +15,7 @@ public final class EngineKeys {
     public static final Option<Integer> EVENT_LOOPS = TOP.number(0, "engine.event_loops")
             .withoutKey()
             .fixed("EventLoops")
-            .doc("number of event loops, the threads that serve connections", "half the processors");
+            .doc("number of event loops, the threads that serve connections", "[by processors and heap](../operations.md#threads)");
     public static final Option<EngineOptions.Transport> TRANSPORT = TOP.option(
                     OptionType.of(EngineOptions.Transport.class, PropertyForm.PLAIN, entry -> null),
                     EngineOptions.Transport.AUTO,
