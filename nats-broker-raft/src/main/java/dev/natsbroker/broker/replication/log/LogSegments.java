@@ -187,9 +187,10 @@ final class LogSegments implements AutoCloseable {
         return (long) spares.size() * segmentBytes;
     }
 
-    /** The index at which the last file begins. */
+    /** The index at which the last file begins; -1 while the log is replacing all its files. */
     long newest() {
-        return byFirst.lastKey();
+        var last = byFirst.lastEntry();
+        return last == null ? -1 : last.getKey();
     }
 
     /** The last index of the whole files that end more than {@code tailBytes} before the end of entry {@code index}; -1 if there are none. */

@@ -39,6 +39,7 @@ final class GroupContext {
     /** Whether a leader has reported that this replica is not a member, and no leader has sent it anything since. */
     volatile boolean isRemoved;
 
+    private volatile boolean hasReleasedLog;
     private final AtomicReference<LogPosition> checkpoint;
     private final RateLimitedWarning warnings;
 
@@ -75,7 +76,13 @@ final class GroupContext {
         return requireNonNull(checkpoint.get());
     }
 
+    /** Whether the owner has released a checkpoint since the start. The one that it has started from may be one whose log it keeps on purpose. */
+    boolean hasReleasedLog() {
+        return hasReleasedLog;
+    }
+
     void checkpointed(LogPosition mark) {
+        hasReleasedLog = true;
         checkpoint.updateAndGet(before -> mark.index() > before.index() ? mark : before);
     }
 

@@ -35,7 +35,9 @@ final class LogCompaction {
     }
 
     private void review() throws IOException {
-        compact();
+        if (group.hasReleasedLog()) {
+            compact();
+        }
         if (store.newestFile() == reviewedFile) {
             store.deleteSpares();
         }

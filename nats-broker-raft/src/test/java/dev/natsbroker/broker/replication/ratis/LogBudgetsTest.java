@@ -127,6 +127,24 @@ class LogBudgetsTest {
     }
 
     @Test
+    void shouldKeepTheLogAfterARestartUntilItsOwnerReleasesIt() {
+        group.isolate("s2");
+        LogPosition mark = write(30);
+        TestMember keeping = group.member(1);
+        keeping.checkpoint = mark;
+        crowd(keeping.budgets.files, MUCH);
+
+        group.reopen(keeping);
+
+        // The leader starts later, so its first review follows that of the other member.
+        group.reopen(leader);
+        checkpoint(mark);
+        crowd(leader.budgets.files, MUCH);
+        group.await("the leader's review", () -> storedBytes() < TAIL_BYTES);
+        assertThat(keeping.log.status().stored().bytes()).isGreaterThanOrEqualTo(30L * BLOCK.length());
+    }
+
+    @Test
     void shouldDeleteUnusedSparesAmongManyGroups() {
         checkpoint(write(16));
         assertThat(spares()).isNotEmpty();
