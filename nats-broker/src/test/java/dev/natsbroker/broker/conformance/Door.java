@@ -15,6 +15,9 @@ enum Door {
     DEVICE,
     LEAF_NODE;
 
+    /** Otherwise the device's messages wait until a lane has looked for retained ones, which a PINGRESP does not. */
+    private static final int WITHOUT_RETAINED = 0x20;
+
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     /** A connection. Each call returns when the server has dealt with it. */
@@ -88,7 +91,7 @@ enum Door {
         @Override
         public void subscribe(String subject) {
             assertThat(client.subscribe(
-                            subject.replace('.', '/').replace('*', '+').replace('>', '#'), 0))
+                            subject.replace('.', '/').replace('*', '+').replace('>', '#'), WITHOUT_RETAINED))
                     .isZero();
         }
 
