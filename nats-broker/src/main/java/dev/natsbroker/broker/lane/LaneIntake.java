@@ -15,7 +15,6 @@ import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
-import dev.natsbroker.broker.runtime.SharedQuota;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,6 +40,9 @@ public final class LaneIntake implements BatchedOutput {
 
     /** The longest stall for the number or the size of pending messages. It grows from half of their limit on. */
     private static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** A read with less for the lane, such as some acks on a route, is not stalled for the size of the queue. */
+    private static final int BULK_BYTES = 32 << 10;
 
     /** For an intake that shares nothing: two batches of the largest size that is reused. */
     private static final long KEPT_BYTES_ALONE = 3 << 20;
@@ -132,14 +134,12 @@ public final class LaneIntake implements BatchedOutput {
         }
     }
 
-    /** A lane on the publisher's own loop has no queue. On another thread it has to slow the publisher down before messages are rejected. */
+    /** Keeps the queues of all lanes together short. A lane on the publisher's own loop has none. */
     private void stallForBytes(long bytes, DeliveryBatch batch) {
-        SharedQuota waiting = group.waiting();
-        if (waiting.isExceeded(numberInGroup, bytes, STALL_BYTES)) {
+        if (group.waiting().isExceeded(numberInGroup, bytes, waitingBytesMax)) {
+            batch.askToStall(SLOW_NANOS);
+        } else if (group.waiting().isExceeded(numberInGroup, bytes, STALL_BYTES)) {
             batch.askToStall(STALL_NANOS);
-        }
-        if (waiting.isExceeded(numberInGroup, 2 * bytes, waitingBytesMax)) {
-            batch.askToStall(stallBeyondHalf(bytes, waiting.allowedTo(numberInGroup, waitingBytesMax)));
         }
     }
 
@@ -153,7 +153,8 @@ public final class LaneIntake implements BatchedOutput {
             batch.touchElsewhere(this);
         }
         MessageBatch messageBatch = batchPool.open();
-        long bytes = waitingBytes.get() + messageBatch.bytes();
+        long queued = waitingBytes.get();
+        long bytes = queued + messageBatch.bytes();
         if (slow || !allowance.allows(bytes)) {
             batch.askToStall(SLOW_NANOS);
         } else if (bytes > STALL_BYTES) {
@@ -162,6 +163,11 @@ public final class LaneIntake implements BatchedOutput {
         long messages = waitingMessages.get() + messageBatch.count();
         if (messages > waitingMessagesMax / 2 && !message.hasReply()) { // its publisher would not learn of a rejection
             batch.askToStall(stallBeyondHalf(messages, waitingMessagesMax));
+        }
+        if (queued > waitingBytesMax / 2
+                && !message.hasReply()
+                && messageBatch.bytes() + message.bodyLength() > BULK_BYTES) {
+            batch.askToStall(stallBeyondHalf(queued, waitingBytesMax));
         }
         boolean reject =
                 !isAdmitted || bytes + message.bodyLength() > waitingBytesMax || messages >= waitingMessagesMax;

@@ -28,8 +28,8 @@ final class UnroutedMessages {
     /** The approximate memory of the objects that hold one message. */
     private static final int OVERHEAD_BYTES = 384;
 
-    /** Publishers are slowed down from this part of a limit on. */
-    private static final double STALL_FROM = 0.25;
+    /** Each thread is sure of this part of the limit for all, so that a long outage of one stream leaves room for the election of another. */
+    private static final int ASSURED_PART = 16;
 
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -81,8 +81,8 @@ final class UnroutedMessages {
             return false;
         }
         allowance.countIn(matchCache.account().heap());
-        long ofOthers = allowance.heldByOthers();
-        if (bytes + sizeOf(message) > Math.min(BYTES_MAX, totalMax - ofOthers)) {
+        long bytesMax = Math.min(BYTES_MAX, Math.max(totalMax - allowance.heldByOthers(), totalMax / ASSURED_PART));
+        if (bytes + sizeOf(message) > bytesMax) {
             return false;
         }
         if (queues.isEmpty()) {
@@ -96,9 +96,8 @@ final class UnroutedMessages {
         queues.computeIfAbsent(receiver, same -> new ArrayDeque<>())
                 .add(new Waiting(copy, matchCache, ofCopy, deadline));
         bytes += sizeOf(copy);
-        double filled = Math.max((double) bytes / BYTES_MAX, (double) (bytes + ofOthers) / totalMax);
-        if (filled > STALL_FROM && receiver.stallsPublishers()) {
-            router.batch().askToStall((long) (STALL_NANOS_MAX * filled));
+        if (bytes > bytesMax / 4 && receiver.stallsPublishers()) {
+            router.batch().askToStall(STALL_NANOS_MAX * bytes / bytesMax);
         }
         return true;
     }

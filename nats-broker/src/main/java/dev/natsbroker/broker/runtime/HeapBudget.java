@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ public final class HeapBudget {
     private final AtomicLong closableTotal = new AtomicLong();
     private final Set<Share> closable = ConcurrentHashMap.newKeySet();
 
-    /** Weak, so that a part that a reload has stopped is neither kept nor counted. Only appended to. */
+    /** Weak, so that a part that a reload has stopped is neither kept nor counted. Its place is reused, but the list never shrinks. */
     private final List<WeakReference<HeapAllowance>> allowances = new CopyOnWriteArrayList<>();
 
     /** About the size of the largest closable share, or more; saves a search for each refusal. */
@@ -83,7 +84,12 @@ public final class HeapBudget {
     }
 
     void register(HeapAllowance allowance) {
-        allowances.add(new WeakReference<>(allowance));
+        WeakReference<HeapAllowance> added = new WeakReference<>(allowance);
+        AtomicBoolean isPlaced = new AtomicBoolean();
+        allowances.replaceAll(each -> each.get() == null && !isPlaced.getAndSet(true) ? added : each);
+        if (!isPlaced.get()) {
+            allowances.add(added);
+        }
     }
 
     /** What the shares and the other allowances leave, but at least its part of what its use is sure of. Allocates nothing. */

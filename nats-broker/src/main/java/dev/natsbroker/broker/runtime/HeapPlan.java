@@ -19,7 +19,7 @@ public enum HeapPlan {
     ATOMIC_BATCHES(8, false),
     API_REQUESTS(16, false),
     UNROUTED_MESSAGES(16, false),
-    /** The limit is that of one queue of a lane; publishers are slowed down before all queues together reach it. */
+    /** The limit is that of one queue of a lane; publishers are slowed down when all queues together reach it. */
     WAITING_PUBLISHES(8, false),
     /** The limit is that for the way to the event loops, and again for the wait for clients. */
     MQTT_DELIVERIES(8, false);

@@ -66,8 +66,18 @@ class IntakeGroupTest {
     void shouldCountTheQueuesOfAllLanesButSpareAShortOne() {
         stallAfter(8, first);
 
-        assertThat(stallAfter(3, second)).isZero();
-        assertThat(stallAfter(1, second)).isPositive();
+        assertThat(stallAfter(5, second)).isZero();
+        assertThat(stallAfter(1, second)).isEqualTo(Duration.ofMillis(20).toNanos());
+    }
+
+    @Test
+    void shouldNotStallAConnectionForAnAckToALaneWithALongQueue() {
+        stallAfter(9, first);
+        DeliveryBatch route = new DeliveryBatch(1, () -> {});
+
+        publish(first, route, 0);
+
+        assertThat(route.takeStallNanos()).isZero();
     }
 
     private MessageSink sink() {
@@ -101,7 +111,7 @@ class IntakeGroupTest {
 
     /** The array in which the lane gets the next message. */
     private byte[] bufferOf(MessageSink sink, DeliveryBatch thread) {
-        publish(sink, thread);
+        publish(sink, thread, MESSAGE_BYTES);
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
@@ -110,15 +120,15 @@ class IntakeGroupTest {
 
     private static long stallAfter(int messages, MessageSink sink) {
         DeliveryBatch thread = new DeliveryBatch(0, () -> {});
-        IntStream.range(0, messages).forEach(i -> publish(sink, thread));
+        IntStream.range(0, messages).forEach(i -> publish(sink, thread, MESSAGE_BYTES));
         return thread.takeStallNanos();
     }
 
-    private static void publish(MessageSink sink, DeliveryBatch thread) {
+    private static void publish(MessageSink sink, DeliveryBatch thread, int bytes) {
         byte[] subject = {'a'};
         Message message = new OutboundMessage()
                 .to(subject)
-                .body(new byte[0], new byte[MESSAGE_BYTES])
+                .body(new byte[0], new byte[bytes])
                 .view();
         sink.deliver(message, new Subscription(sink, subject, null, subject), thread);
         thread.flush();

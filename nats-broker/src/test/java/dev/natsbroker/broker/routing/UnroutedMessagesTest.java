@@ -2,6 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.AwaitedSink;
@@ -19,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -148,15 +149,18 @@ class UnroutedMessagesTest {
     }
 
     @Test
-    void shouldCountWhatWaitsOnOtherThreads() {
-        AtomicLong ofOthers = new AtomicLong(Math.max(UnroutedMessages.BYTES_MAX, HeapPlan.UNROUTED_MESSAGES.limit()));
-        HeapAllowance others = new HeapAllowance(HeapPlan.UNROUTED_MESSAGES, ofOthers::get);
+    void shouldCountWhatWaitsOnOtherThreadsButKeepAShare() {
+        long totalMax = Math.max(UnroutedMessages.BYTES_MAX, HeapPlan.UNROUTED_MESSAGES.limit());
+        HeapAllowance others = new HeapAllowance(HeapPlan.UNROUTED_MESSAGES, () -> totalMax);
         others.countIn(account.heap());
+        String text = "x".repeat(100_000);
 
-        assertThat(publish("s.a", "", "1", CLIENT)).isZero();
+        long taken = Stream.generate(() -> publish("s.a", "", text, CLIENT))
+                .takeWhile(count -> count > 0)
+                .count();
 
-        ofOthers.addAndGet(-1000);
-        assertThat(publish("s.a", "", "2", CLIENT)).isOne();
+        assertThat(taken * text.length())
+                .isCloseTo(Math.min(UnroutedMessages.BYTES_MAX, totalMax / 16), withinPercentage(10));
         Reference.reachabilityFence(others);
     }
 

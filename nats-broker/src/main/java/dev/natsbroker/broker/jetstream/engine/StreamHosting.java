@@ -198,6 +198,7 @@ public final class StreamHosting {
             closeBacklogs();
             lane.remove(log);
             unwritten.hold(0);
+            log.readCache().clear();
         }
     }
 }

@@ -41,6 +41,12 @@ public final class ReadCache {
         allowance.countIn(budget);
     }
 
+    /** Forgets all records, and leaves the memory to the other caches. */
+    public void clear() {
+        ring = new byte[0];
+        slots = new long[0];
+    }
+
     /** The bytes that hold the record that was found last. */
     byte[] bytes() {
         return ring;
