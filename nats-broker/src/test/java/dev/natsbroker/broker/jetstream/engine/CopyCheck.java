@@ -13,6 +13,7 @@ record CopyCheck(StreamModel copy, StreamSnapshot state, Facts facts, Set<String
     /** Fails if there is something that the origin has never had, or something twice. */
     void check() {
         Map<String, Long> last = new HashMap<>();
+        Set<String> held = new HashSet<>();
         state.messages().forEach((sequence, message) -> {
             String[] source = message.header(SOURCE).split(" ");
             if (copy.kind == StreamKind.MIRROR) {
@@ -20,8 +21,12 @@ record CopyCheck(StreamModel copy, StreamSnapshot state, Facts facts, Set<String
             } else if (source.length > 1) {
                 long number = Long.parseLong(source[1]);
                 requireSeen(source[0], number, message);
-                Long before = last.put(source[0] + source[source.length - 1], number);
-                if (before != null && before >= number) {
+                String origin = source[0] + source[source.length - 1];
+                Long before = last.put(origin, number);
+                // With a sync interval, a power cut can take from the origin's lane what the copy's lane has synced. The
+                // origin then gives that sequence to another message, which is new.
+                boolean isNew = held.add(key(origin, number, message.text())) && copy.hasForgotten;
+                if (before != null && before >= number && !isNew) {
                     throw failure(message + " comes after " + before);
                 }
             }
