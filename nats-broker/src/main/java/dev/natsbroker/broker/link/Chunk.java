@@ -57,11 +57,10 @@ public final class Chunk {
         return view.limit();
     }
 
-    /** Appends the bytes of another chunk, and frees that chunk. */
+    /** Appends the bytes of another chunk. */
     void append(Chunk other) {
         view.put(length, other.view, 0, other.length);
         length += other.length;
-        other.buffer.release();
     }
 
     /** Appends {@code count} bytes; the capacity must suffice. */

@@ -253,7 +253,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
 
     /** Creates a staging buffer for one thread's output to one peer of this loop. */
     Staging newStaging() {
-        return new Staging(allocator);
+        return new Staging(spareChunks::take, null);
     }
 
     /** The transfer of deliveries from this loop to other loops. */

@@ -125,7 +125,9 @@ public final class OutboundLink implements BatchedOutput {
     @Override
     public void flush(DeliveryBatch batch) {
         if (batch != loop.batch()) {
-            loop.publishingThreads().crossLoop(batch.index()).add(this, remote.at(batch.index()), batch.gate());
+            Staging ofThread = remote.at(batch.index());
+            loop.publishingThreads().crossLoop(batch.index()).add(this, ofThread, batch.gate());
+            ofThread.countNow();
             return;
         }
         enqueueAnnouncements();

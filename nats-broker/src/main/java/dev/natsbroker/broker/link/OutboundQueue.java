@@ -45,6 +45,7 @@ final class OutboundQueue {
         Chunk tail = last;
         if (tail != null && chunks.next == null && tail.space() >= chunks.length()) {
             tail.append(chunks); // many small chunks would occupy many times their content
+            loop.spareChunks().takeBack(chunks);
             return;
         }
         if (tail == null) {

@@ -1,14 +1,15 @@
 package dev.natsbroker.broker.link;
 
 import io.netty.buffer.ByteBufAllocator;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool of an event loop's written chunks, for reuse in its next batch. Their memory is still in the CPU cache, and most batches need neither
- * the allocator nor new objects. Owned by the loop.
+ * A pool of an event loop's written chunks, for reuse in the next batch for its connections. Their memory is still in a CPU cache, and most batches
+ * need neither the allocator nor new buffers. Any thread may take a chunk; only the loop returns them.
  */
 final class SpareChunks {
     /** The maximum number of pooled chunks of each size except the largest. */
@@ -16,9 +17,33 @@ final class SpareChunks {
 
     private final ByteBufAllocator allocator;
     private final long largeMax;
-    private final Deque<Chunk> small = new ArrayDeque<>();
-    private final Deque<Chunk> medium = new ArrayDeque<>();
-    private final Deque<Chunk> large = new ArrayDeque<>();
+    private final Kept small = new Kept();
+    private final Kept medium = new Kept();
+    private final Kept large = new Kept();
+
+    /** The chunks of one size. The deque would have to count them each time. */
+    private static final class Kept {
+        final Deque<Chunk> chunks = new ConcurrentLinkedDeque<>();
+        final AtomicInteger size = new AtomicInteger();
+
+        @Nullable
+        Chunk take() {
+            Chunk chunk = chunks.pollLast();
+            if (chunk != null) {
+                size.decrementAndGet();
+            }
+            return chunk;
+        }
+
+        void add(Chunk chunk) {
+            size.incrementAndGet();
+            if (chunk.reclaim()) {
+                chunks.addLast(chunk);
+            } else {
+                chunks.addFirst(chunk);
+            }
+        }
+    }
 
     /** Keeps large chunks for the usual backlog of one busy receiver, but no more than {@code bytesMax} of them. */
     SpareChunks(ByteBufAllocator allocator, long bytesMax) {
@@ -28,8 +53,8 @@ final class SpareChunks {
 
     /** An empty chunk of this capacity. */
     Chunk take(int capacity) {
-        Deque<Chunk> kept = keptOf(capacity);
-        Chunk spare = kept == null ? null : kept.pollLast();
+        Kept kept = keptOf(capacity);
+        Chunk spare = kept == null ? null : kept.take();
         if (spare != null && spare.reclaim()) {
             return spare;
         }
@@ -43,19 +68,17 @@ final class SpareChunks {
         while (chunk != null) {
             Chunk next = chunk.next;
             chunk.next = null;
-            Deque<Chunk> kept = keptOf(chunk.capacity());
-            if (kept == null || kept.size() >= (chunk.capacity() == Chunk.LARGE_CAPACITY ? largeMax : KEPT_MAX)) {
+            Kept kept = keptOf(chunk.capacity());
+            if (kept == null || kept.size.get() >= (chunk.capacity() == Chunk.LARGE_CAPACITY ? largeMax : KEPT_MAX)) {
                 Chunk.release(chunk);
-            } else if (chunk.reclaim()) {
-                kept.addLast(chunk);
             } else {
-                kept.addFirst(chunk);
+                kept.add(chunk);
             }
             chunk = next;
         }
     }
 
-    private @Nullable Deque<Chunk> keptOf(int capacity) {
+    private @Nullable Kept keptOf(int capacity) {
         return switch (capacity) {
             case Chunk.SMALL_CAPACITY -> small;
             case Chunk.MEDIUM_CAPACITY -> medium;
@@ -66,9 +89,10 @@ final class SpareChunks {
 
     /** Frees the memory; the loop has terminated. */
     void discard() {
-        for (Deque<Chunk> kept : List.of(small, medium, large)) {
-            kept.forEach(Chunk::release);
-            kept.clear();
+        for (Kept kept : List.of(small, medium, large)) {
+            for (Chunk chunk = kept.take(); chunk != null; chunk = kept.take()) {
+                Chunk.release(chunk);
+            }
         }
     }
 }

@@ -143,6 +143,19 @@ class SeveralLoopsTest {
     }
 
     @Test
+    void shouldCountEarlierMessagesOfAllLoopsForALateAutoUnsubscribe() throws Exception {
+        RawClient subscriber = connect();
+        subscriber.send("SUB many 1\r\n").expectSilenceUntilPong();
+        publishFromAllLoops("many", 300, 3);
+        subscriber.expect("MSG many 1 1\r\nx\r\n".repeat(300));
+
+        subscriber.send("UNSUB 1 400\r\n").expectSilenceUntilPong();
+        publishFromAllLoops("many", 300, 3);
+
+        assertThat(countUntilPong(subscriber)).isEqualTo(100);
+    }
+
+    @Test
     void shouldGiveEachMessageToExactlyOneMember() throws Exception {
         List<RawClient> members = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
