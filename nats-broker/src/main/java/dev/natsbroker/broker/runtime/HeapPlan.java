@@ -75,6 +75,16 @@ public enum HeapPlan {
         return (int) Math.max(1, heap / BYTES_FOR_EACH_LOOP);
     }
 
+    /** {@link #loopsMax(long)} for this JVM. */
+    public static int loopsMax() {
+        return loopsMax(ProcessMemory.heapMax());
+    }
+
+    /** {@link #lanesMax(long)} for this JVM. */
+    public static int lanesMax() {
+        return lanesMax(ProcessMemory.heapMax());
+    }
+
     /** The most lanes that a server with this heap has by default. Each syncs a log of its own, and a small pod has a small volume. */
     public static int lanesMax(long heap) {
         return (int) Math.max(LANES_OF_SMALL_HEAP, heap / BYTES_FOR_EACH_LANE);

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.HeapPlan;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -102,9 +101,9 @@ public final class EventLoops implements Network {
         return !transport.equals("iouring");
     }
 
-    /** The number of loops for a JVM with {@code processors} and {@code heap} bytes: fewer loops mean fewer handoffs between threads. */
-    public static int automaticCount(int processors, long heap) {
-        return Math.max(1, Math.min(processors / 2, HeapPlan.loopsMax(heap)));
+    /** The number of loops for a machine with {@code processors}, up to what its heap allows: fewer loops mean fewer handoffs between threads. */
+    public static int automaticCount(int processors, int loopsMax) {
+        return Math.max(1, Math.min(processors / 2, loopsMax));
     }
 
     LoopResources resources() {

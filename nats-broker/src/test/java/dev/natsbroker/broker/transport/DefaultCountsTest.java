@@ -21,7 +21,8 @@ class DefaultCountsTest {
         "64, 26214, 32, 32"
     })
     void shouldDependOnProcessorsAndHeap(int processors, long mebibytes, int loops, int lanes) {
-        assertThat(EventLoops.automaticCount(processors, mebibytes << 20)).isEqualTo(loops);
+        assertThat(EventLoops.automaticCount(processors, HeapPlan.loopsMax(mebibytes << 20)))
+                .isEqualTo(loops);
         assertThat(Math.min(loops, HeapPlan.lanesMax(mebibytes << 20))).isEqualTo(lanes);
     }
 }

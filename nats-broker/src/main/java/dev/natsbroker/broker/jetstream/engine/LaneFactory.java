@@ -16,7 +16,6 @@ import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.MemoryWatch;
-import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,9 +64,9 @@ public record LaneFactory(
         return new CommitQueue(failure -> report("a response of " + lane, failure));
     }
 
-    /** How many lanes there will be: as many threads as the options specify, or one for each event loop as far as the heap suggests. */
+    /** How many lanes there will be: as many threads as the options specify, or else one for each event loop, if the heap is large enough. */
     public static int laneCount(JetStreamOptions options, int loops) {
-        return options.lanes() > 0 ? options.lanes() : Math.min(loops, HeapPlan.lanesMax(ProcessMemory.heapMax()));
+        return options.lanes() > 0 ? options.lanes() : Math.min(loops, HeapPlan.lanesMax());
     }
 
     /** A lane with a thread of its own that reports what its tasks throw. */

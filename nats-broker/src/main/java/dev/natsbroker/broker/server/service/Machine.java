@@ -5,7 +5,7 @@ import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.ProcessMemory;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.vitals.HeapUse;
@@ -50,7 +50,7 @@ public class Machine {
     public Network network(EngineOptions engine, BrokerClock clock, RandomGenerator random) {
         int count = engine.eventLoops() > 0
                 ? engine.eventLoops()
-                : EventLoops.automaticCount(Runtime.getRuntime().availableProcessors(), ProcessMemory.heapMax());
+                : EventLoops.automaticCount(Runtime.getRuntime().availableProcessors(), HeapPlan.loopsMax());
         return new EventLoops("nats", count, engine.transport() != EngineOptions.Transport.NIO, clock, random);
     }
 
