@@ -15,7 +15,9 @@ public final class EngineKeys {
     public static final Option<Integer> EVENT_LOOPS = TOP.number(0, "engine.event_loops")
             .withoutKey()
             .fixed("EventLoops")
-            .doc("number of event loops, the threads that serve connections", "[by processors and heap](../operations.md#threads)");
+            .doc(
+                    "number of event loops, the threads that serve connections",
+                    "half the processors, but at most one for each 96 MiB of heap");
     public static final Option<EngineOptions.Transport> TRANSPORT = TOP.option(
                     OptionType.of(EngineOptions.Transport.class, PropertyForm.PLAIN, entry -> null),
                     EngineOptions.Transport.AUTO,

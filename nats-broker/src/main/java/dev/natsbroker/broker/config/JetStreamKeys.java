@@ -124,7 +124,7 @@ public final class JetStreamKeys {
             .fixed("JetStreamLanes")
             .doc(
                     "number of dedicated threads for streams; useful for read-heavy stores on slow disks",
-                    "none, or [by processors and heap](../operations.md#threads) in a JetStream cluster");
+                    "none, or in a JetStream cluster one for each event loop, and fewer on a small heap");
     public static final Option<@Nullable String> KEY = BLOCK.optional(OptionType.STRING, "key", "ek", "encryption_key")
             .fixedSecret("JetStreamKey")
             .doc("secret for [encryption at rest](../encryption.md)");
