@@ -69,7 +69,8 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
         if (batch == link.loop().batch()) {
             return subscription.countDelivery(true);
         }
-        if (subscription.deliveredMax() == 0) {
+        // A member that sets a limit meanwhile would discard its surplus, which no other member of the group gets.
+        if (subscription.deliveredMax() == 0 && subscription.queue() == null) {
             target.countLater(subscription, this);
             return Long.MAX_VALUE;
         }
