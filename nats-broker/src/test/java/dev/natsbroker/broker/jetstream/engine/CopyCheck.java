@@ -23,8 +23,8 @@ record CopyCheck(StreamModel copy, StreamSnapshot state, Facts facts, Set<String
                 requireSeen(source[0], number, message);
                 String origin = source[0] + source[source.length - 1];
                 Long before = last.put(origin, number);
-                // With a sync interval, a power cut can take from the origin's lane what the copy's lane has synced. The
-                // origin then gives that sequence to another message, which is new.
+                // With a sync interval, a power cut can take from the origin's lane what the copy's lane has
+                // synced. The origin then gives that sequence to another message, which is new.
                 boolean isNew = held.add(key(origin, number, message.text())) && copy.hasForgotten;
                 if (before != null && before >= number && !isNew) {
                     throw failure(message + " comes after " + before);
