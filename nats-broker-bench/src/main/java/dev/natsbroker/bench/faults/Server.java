@@ -40,7 +40,7 @@ final class Server {
 
     private static final String USUAL_OPTIONS = "-XX:TieredStopAtLevel=1 -Xmx512m";
 
-    /** Gives four event loops and four lanes on any machine. A later option overrides it. */
+    /** Gives several event loops and lanes on any machine. A later option overrides it. */
     private static final String PROCESSORS = "-XX:ActiveProcessorCount=8 ";
 
     private final int host;
