@@ -12,8 +12,6 @@ public final class ServerBudget {
     /** The groups of a cluster of three servers, and the meta group. */
     public static final int USUAL_GROUPS = 4;
 
-    private static final long HEAP_BYTES_PER_GROUP = 256L << 20;
-
     private final int fullGroups;
     private final AtomicLong total = new AtomicLong();
     private final AtomicInteger holders = new AtomicInteger();
@@ -21,12 +19,6 @@ public final class ServerBudget {
     /** Creates a budget of {@code fullGroups} allowances. */
     public ServerBudget(int fullGroups) {
         this.fullGroups = fullGroups;
-    }
-
-    /** Creates a budget for a use of the heap, which is larger on a large heap. */
-    public static ServerBudget ofHeap() {
-        long groups = Math.min(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_GROUP, Short.MAX_VALUE);
-        return new ServerBudget(Math.max(USUAL_GROUPS, (int) groups));
     }
 
     /** Creates the part of one group, which has to hold 0 when the group ends. */

@@ -90,6 +90,11 @@ public enum HeapPlan {
         return (int) Math.max(LANES_OF_SMALL_HEAP, heap / BYTES_FOR_EACH_LANE);
     }
 
+    /** How many Raft groups get their full allowances of memory at the same time: the usual three and the meta group, and more on a large heap. */
+    public static int fullRaftGroups() {
+        return (int) Math.max(4, ProcessMemory.heapMax() / (256L << 20));
+    }
+
     /** For the batches in which messages reach the lanes, while they wait to be reused. */
     public static long spareBatches() {
         return ProcessMemory.heapMax() / 32;

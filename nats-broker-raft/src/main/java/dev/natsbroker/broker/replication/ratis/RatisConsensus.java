@@ -19,7 +19,13 @@ public final class RatisConsensus implements Consensus {
      * @param disk holds the logs; Ratis creates its own subdirectory in each group's directory on the real file system
      */
     public RatisConsensus(String serverName, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk) {
-        this(new Host(serverName, network, log, tuning, disk, new LogBudgets(ServerBudget::ofHeap)));
+        this(serverName, network, log, tuning, disk, ServerBudget.USUAL_GROUPS);
+    }
+
+    /** The same for a server whose heap has room for the allowances of {@code fullGroups} logs. */
+    public RatisConsensus(
+            String serverName, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk, int fullGroups) {
+        this(new Host(serverName, network, log, tuning, disk, new LogBudgets(() -> new ServerBudget(fullGroups))));
     }
 
     RatisConsensus(Host host) {

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.replication.ServerBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ public final class StreamHosting {
     private final List<JetStreamRecovery.Recovered> stored;
     private final Path directory;
     private final AtomicInteger turn = new AtomicInteger();
-    private final ServerBudget unwritten = ServerBudget.ofHeap();
+    private final ServerBudget unwritten = new ServerBudget(HeapPlan.fullRaftGroups());
 
     StreamHosting(
             JetStreamSetup setup,
@@ -52,8 +53,8 @@ public final class StreamHosting {
         this.backlogs = lanes.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         LaneResources::lane, any -> setup.laneFactory().backlogSpace()));
-        ServerBudget ofMessages = ServerBudget.ofHeap();
-        ServerBudget ofBuffers = ServerBudget.ofHeap();
+        ServerBudget ofMessages = new ServerBudget(HeapPlan.fullRaftGroups());
+        ServerBudget ofBuffers = new ServerBudget(HeapPlan.fullRaftGroups());
         backlogs.values().forEach(space -> space.shareWithLanes(ofMessages, ofBuffers));
         this.stored = stored;
         this.directory = directory;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.replication.ServerBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
 
 /**
  * The disk and memory that the replicas of a server share.
@@ -25,9 +26,9 @@ public record ReplicaBudgets(
         this(
                 new ServerBudget(fullGroupsOnDisk),
                 new ServerBudget(fullGroupsOnDisk),
-                ServerBudget.ofHeap(),
-                ServerBudget.ofHeap(),
-                ServerBudget.ofHeap(),
-                ServerBudget.ofHeap());
+                new ServerBudget(HeapPlan.fullRaftGroups()),
+                new ServerBudget(HeapPlan.fullRaftGroups()),
+                new ServerBudget(HeapPlan.fullRaftGroups()),
+                new ServerBudget(HeapPlan.fullRaftGroups()));
     }
 }

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.replication.ServerBudget;
 import dev.natsbroker.broker.replication.network.SystemNetwork;
 import dev.natsbroker.broker.replication.ratis.RatisConsensus;
 import dev.natsbroker.broker.replication.ratis.Tuning;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerContext;
@@ -55,7 +56,8 @@ final class Replication implements AutoCloseable {
         this.electionTimeout =
                 environment.machine().electionTimeout(broker.options().get(JetStreamKeys.ELECTION_TIMEOUT));
         Tuning tuning = Tuning.DEFAULT.withElectionTimeout(electionTimeout);
-        this.consensus = new RatisConsensus(broker.serverName(), gate, operatorLogOf(server.log()), tuning, disk);
+        this.consensus = new RatisConsensus(
+                broker.serverName(), gate, operatorLogOf(server.log()), tuning, disk, HeapPlan.fullRaftGroups());
     }
 
     /** Fails the start before anything is opened if the application has excluded the module that a cluster needs. */
