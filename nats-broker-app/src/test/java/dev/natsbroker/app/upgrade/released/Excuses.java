@@ -3,7 +3,6 @@ package dev.natsbroker.app.upgrade.released;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,12 +10,10 @@ import java.util.regex.Pattern;
 record Excuses(Map<String, Excuse> byTest) {
     static final String ON_PURPOSE = "changed on purpose";
 
-    private static final Pattern LINE = Pattern.compile("(?<version>\\d+\\.\\d+\\.\\d+) +(?<test>[\\w.$]+(?:#.+?)?) +"
+    private static final Pattern LINE = Pattern.compile("(?<versions>\\d+\\.\\d+\\.\\d+(?:,\\d+\\.\\d+\\.\\d+)*) +"
+            + "(?<test>[\\w.$]+(?:#.+?)?) +"
             + "(?<kind>wrong result|internal detail|" + ON_PURPOSE + ")(?<timing>, by timing)?: +(?<reason>\\S.*?)"
-            + "(?:; fails with: +(?<failure>\\S.*))?");
-
-    /** The failures of their tests were not recorded. */
-    private static final List<String> EARLY_RELEASES = List.of("0.5.0", "0.6.0");
+            + "; fails with: +(?<failure>\\S.*)");
 
     /**
      * One line.
@@ -33,21 +30,20 @@ record Excuses(Map<String, Excuse> byTest) {
                 continue;
             }
             Matcher excuse = LINE.matcher(line);
-            if (!excuse.matches()
-                    || (excuse.group("failure") == null && !EARLY_RELEASES.contains(excuse.group("version")))) {
+            if (!excuse.matches()) {
                 throw new IllegalArgumentException("\"" + line
                         + "\" is no excuse: write the version, package.Class#method, then \"wrong result: \","
                         + " \"internal detail: \" or \"changed on purpose: \" with the reason, and then"
                         + " \"; fails with: \" and a part of the failure");
             }
-            if (excuse.group("version").equals(version)) {
+            if (List.of(excuse.group("versions").split(",", -1)).contains(version)) {
                 byTest.put(
                         excuse.group("test"),
                         new Excuse(
                                 excuse.group("kind"),
                                 excuse.group("timing") != null,
                                 excuse.group("reason"),
-                                Objects.requireNonNullElse(excuse.group("failure"), "")));
+                                excuse.group("failure")));
             }
         }
         return new Excuses(Map.copyOf(byTest));

@@ -89,11 +89,15 @@ class ReleasedTestRunnerTest {
 
     @Test
     void shouldExcuseOnlyTheNamedTestOfTheNamedRelease() throws IOException {
-        String excuse = PACKAGE + "ChangedTest#shouldCount wrong result: the second is 2";
+        String excuse = PACKAGE + "ChangedTest#shouldCount wrong result: the second is 2; fails with: twice";
 
         assertThat(run(List.of("0.6.0 " + excuse), "ChangedTest").passed()).isTrue();
+        assertThat(run(List.of("0.5.0,0.6.0 " + excuse), "ChangedTest").passed())
+                .isTrue();
         assertThat(run(List.of("0.5.0 " + excuse), "ChangedTest").passed()).isFalse();
-        assertThat(run(List.of("0.6.0 " + PACKAGE + "ChangedTest internal detail: all"), "ChangedTest")
+        assertThat(run(
+                                List.of("0.6.0 " + PACKAGE + "ChangedTest internal detail: all; fails with: twice"),
+                                "ChangedTest")
                         .passed())
                 .isFalse();
     }
@@ -110,16 +114,17 @@ class ReleasedTestRunnerTest {
     }
 
     @Test
-    void shouldRejectANewExcuseThatExpectsAnyFailure() {
+    void shouldRejectAnExcuseThatExpectsAnyFailure() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Excuses.parse("0.7.0", List.of("0.7.0 a.BTest#shouldWork internal detail: a name")))
+                .isThrownBy(() -> Excuses.parse("0.6.0", List.of("0.6.0 a.BTest#shouldWork internal detail: a name")))
                 .withMessageContaining("fails with");
     }
 
     @Test
     void shouldRejectTheExcuseOfATestThatPasses() throws IOException {
-        Verdict verdict =
-                run(List.of("0.6.0 " + PACKAGE + "SoundTest#shouldStart internal detail: a name"), "SoundTest");
+        Verdict verdict = run(
+                List.of("0.6.0 " + PACKAGE + "SoundTest#shouldStart internal detail: a name; fails with: twice"),
+                "SoundTest");
 
         assertThat(verdict.passed()).isFalse();
         assertThat(verdict.lines()).last().asString().contains("remove its line");
@@ -127,12 +132,12 @@ class ReleasedTestRunnerTest {
 
     @Test
     void shouldAcceptEitherOutcomeOnlyOfATestThatDependsOnTiming() throws IOException {
-        String byTiming = " wrong result, by timing: it waits for the wrong result";
+        String byTiming = " wrong result, by timing: it waits for the wrong result; fails with: twice";
         List<String> excuses = List.of(
                 "0.6.0 " + PACKAGE + "SoundTest#shouldStart" + byTiming,
                 "0.6.0 " + PACKAGE + "ChangedTest#shouldCount" + byTiming,
                 "0.5.0 " + PACKAGE + "TiersTest#quick" + byTiming,
-                "0.6.0 " + PACKAGE + "TiersTest#quick internal detail: a name");
+                "0.6.0 " + PACKAGE + "TiersTest#quick internal detail: a name; fails with: twice");
 
         assertThat(run(excuses, "SoundTest", "ChangedTest").passed()).isTrue();
         assertThat(run(excuses, "SoundTest", "TiersTest").passed()).isFalse();
