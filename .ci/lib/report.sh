@@ -38,7 +38,7 @@ print_times() {
   for name in "$@"; do
     took=- processor=-
     [[ ! -f $results/$name.status ]] || read -r _ took processor <"$results/$name.status"
-    printf '%9s %11s  %-18s %s\n' "$took" "$processor" "$name" "$(outcome_of "$name")$(note_on "$name")"
+    printf '%9s %11s  %-18s %s\n' "$took" "$processor" "$name" "$(outcome_of "$name")$(! contains "$name" "${background[@]}" || echo ', in the background')"
   done
 }
 

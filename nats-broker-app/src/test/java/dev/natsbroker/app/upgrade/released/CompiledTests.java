@@ -20,7 +20,7 @@ record CompiledTests(Path folder) {
     /** The names that Surefire takes for tests. */
     private static final Pattern TEST = Pattern.compile("(Test[^$]*|[^$]*(Test|Tests|TestCase))\\.class");
 
-    private static final Pattern OWN_CLASS = Pattern.compile("dev/natsbroker/[\\w/$]+");
+    static final Pattern OWN_CLASS = Pattern.compile("dev/natsbroker/[\\w/$]+");
     private static final Pattern CLIENT =
             Pattern.compile("java/net/(Socket\\b|http/)|io/nats/client/Connection\\b|com/hivemq/|org/eclipse/paho/");
 
@@ -50,7 +50,7 @@ record CompiledTests(Path folder) {
                 || OWN_CLASS.matcher(content).results().anyMatch(used -> reachesAClient(used.group(), visited));
     }
 
-    private static String read(Path file) {
+    static String read(Path file) {
         try {
             return Files.readString(file, ISO_8859_1);
         } catch (IOException e) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.platform.commons.JUnitException;
 import org.junit.platform.engine.DiscoveryIssue;
@@ -36,19 +37,29 @@ public final class ReleasedTestRunner {
      * Ends with the status 0 if the release has no objection.
      *
      * @param arguments the release's version; the folder of its test classes; the tier; {@code all}, or {@code wire} for the tests that connect to
-     *     a server; a regular expression that the name of a class must contain; the file of excuses; the file for the verdict
+     *     a server; a regular expression that the name of a class must contain; the file of excuses; the file for the verdict; optionally a file that
+     *     lists the changed files of the release, to run only the tests that those concern
      */
     public static void main(String[] arguments) throws IOException {
         Excuses excuses = Excuses.parse(arguments[0], Files.readAllLines(Path.of(arguments[5])));
         CompiledTests compiled = new CompiledTests(Path.of(arguments[1]));
         Tier tier = Tier.valueOf(arguments[2].toUpperCase(Locale.ROOT));
+        boolean areOnlyChanged = arguments.length > 7;
+        Predicate<String> isWanted =
+                areOnlyChanged ? changedTests(Path.of(arguments[1]), Path.of(arguments[7]))::contains : name -> true;
         List<String> classes = compiled.names().stream()
+                .filter(isWanted)
                 .filter(name -> arguments[3].equals("all") || compiled.connectsToAServer(name))
                 .filter(Pattern.compile(arguments[4]).asPredicate())
                 .toList();
-        Verdict verdict = new Verdict(run(classes, tier), excuses);
+        Verdict verdict = new Verdict(run(classes, tier), excuses, areOnlyChanged);
         Files.write(Path.of(arguments[6]), verdict.lines());
         System.exit(verdict.passed() ? 0 : 1); // a test that has failed may have left threads
+    }
+
+    private static ChangedTests changedTests(Path folder, Path changes) throws IOException {
+        List<Path> changed = Files.readAllLines(changes).stream().map(Path::of).toList();
+        return new ChangedTests(folder.resolve("../..").normalize(), changed);
     }
 
     /** One class at a time, since JUnit runs none if it cannot load one. */

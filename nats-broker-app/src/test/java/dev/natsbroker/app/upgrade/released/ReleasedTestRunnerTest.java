@@ -88,6 +88,14 @@ class ReleasedTestRunnerTest {
     }
 
     @Test
+    void shouldPassIfMostOfTheChangedTestsNoLongerLink() throws IOException {
+        Verdict ofAll = run(List.of(), "SoundTest", "FixtureTest");
+
+        assertThat(new Verdict(ofAll.outcomes(), ofAll.excuses(), true).passed())
+                .isTrue();
+    }
+
+    @Test
     void shouldExcuseOnlyTheNamedTestOfTheNamedRelease() throws IOException {
         String excuse = PACKAGE + "ChangedTest#shouldCount wrong result: the second is 2; fails with: twice";
 
@@ -182,7 +190,7 @@ class ReleasedTestRunnerTest {
             thread.setContextClassLoader(loader);
             List<String> names = new ArrayList<>(List.of(tests));
             names.replaceAll(name -> PACKAGE + name);
-            return new Verdict(ReleasedTestRunner.run(names, tier), Excuses.parse("0.6.0", excuses));
+            return new Verdict(ReleasedTestRunner.run(names, tier), Excuses.parse("0.6.0", excuses), false);
         } finally {
             thread.setContextClassLoader(usual);
         }

@@ -11,8 +11,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the tests of one module of a release say about today's code. */
-record Verdict(List<Outcome> outcomes, Excuses excuses) {
+/**
+ * What the tests of one module of a release say about today's code.
+ *
+ * @param areOnlyChanged whether only the changed tests have run, of which most may no longer link
+ */
+record Verdict(List<Outcome> outcomes, Excuses excuses, boolean areOnlyChanged) {
     private static final int DETAIL_LENGTH_MAX = 300;
 
     boolean passed() {
@@ -55,7 +59,7 @@ record Verdict(List<Outcome> outcomes, Excuses excuses) {
     }
 
     private boolean provesLittle() {
-        return count(Kind.UNLINKED) > ran();
+        return !areOnlyChanged && count(Kind.UNLINKED) > ran();
     }
 
     private long ran() {
