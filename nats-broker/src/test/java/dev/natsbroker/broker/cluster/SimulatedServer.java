@@ -33,6 +33,7 @@ final class SimulatedServer {
     private String conf = "";
     private IntUnaryOperator loops = IntUnaryOperator.identity();
     private @Nullable Running running;
+    private boolean expectsWrongPasswords;
 
     private record Running(SimulatedHost host, SimulatedMachine machine, NatsBroker broker) {}
 
@@ -101,6 +102,11 @@ final class SimulatedServer {
         return running != null;
     }
 
+    /** From now on, a rejected login does not fail the test. */
+    void expectWrongPasswords() {
+        expectsWrongPasswords = true;
+    }
+
     /** Changes the configuration of the running server. */
     void reload(UnaryOperator<String> change) {
         conf = change.apply(conf);
@@ -157,7 +163,8 @@ final class SimulatedServer {
         @Override
         public void write(Level level, String text) {
             scheduler.history().note(name, text);
-            if (MISTAKES.stream().anyMatch(text::contains)) {
+            boolean isExpected = expectsWrongPasswords && text.contains("Authorization Violation");
+            if (!isExpected && MISTAKES.stream().anyMatch(text::contains)) {
                 scheduler.fail(name + " logs: " + text);
             }
         }

@@ -87,8 +87,6 @@ final class AccountPins {
         }
         // A nats-server has taken the account out of all its pools, and dials only what is gossiped.
         Gossip.repeat(sender, peers.all());
-        return request == null
-                ? Gossip.requestBack(route, sender.info(), settings.options().login())
-                : request;
+        return request == null ? Gossip.requestBack(route, sender.info()) : request;
     }
 }

@@ -1,11 +1,9 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerHandshake;
-import dev.natsbroker.broker.config.ServerLogin;
 import java.util.Collection;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gossips servers to each other, so that the cluster forms a full mesh when each server knows only one other. A server that gets a new peer
@@ -88,12 +86,12 @@ final class Gossip {
     }
 
     /** The request for another route to the server at the other end of {@code route}, whose INFO is {@code said}. */
-    static RouteRequest requestBack(Route route, PeerHandshake said, @Nullable ServerLogin login) {
-        return request(said.with("ip", addressOf(route, said)), login);
+    static RouteRequest requestBack(Route route, PeerHandshake said) {
+        return request(said.with("ip", addressOf(route, said)));
     }
 
     /** The route request for the server that the gossip {@code told} describes. */
-    static RouteRequest request(PeerHandshake told, @Nullable ServerLogin login) {
+    static RouteRequest request(PeerHandshake told) {
         Matcher address = ADDRESS.matcher(told.text("ip"));
         boolean isAddress = address.matches();
         String port = isAddress ? address.group(2) : null;
@@ -101,7 +99,7 @@ final class Gossip {
                 isAddress ? address.group(1) : told.text("host"),
                 null,
                 port == null ? told.number("port") : Integer.parseInt(port),
-                told.is("auth_required") ? login : null,
+                null,
                 false,
                 RouteSlot.FIRST,
                 told.number("gossip_mode"));

@@ -46,7 +46,7 @@ final class LostPeers {
     }
 
     private static String addressOf(ClusterPeer peer, Route route) {
-        return Gossip.requestBack(route, peer.info(), null).address();
+        return Gossip.requestBack(route, peer.info()).address();
     }
 
     /** The names of the servers, by ID. */

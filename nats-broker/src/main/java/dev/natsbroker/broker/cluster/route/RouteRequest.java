@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param host the other server's host
  * @param resolved one of the addresses of that host; null for any
  * @param port its route port
- * @param login the credentials for the route; null for none
+ * @param login the credentials that were configured for the address when the route was requested, or null; {@link RouteSettings} decides
+ *     which ones are sent
  * @param isConfigured whether the remote server is configured; if not, it was discovered by gossip
  * @param slot the slot of the route among those between the two servers
  * @param gossip whether the remote server gossips this one to other servers, see {@link Gossip}

@@ -132,17 +132,28 @@ record RouteSettings(
                 || !options.exportSubjects().equals(before.options.exportSubjects());
     }
 
-    /** This server's CONNECT with {@code login}, without the cluster name. */
-    PeerHandshake credentials(@Nullable ServerLogin login) {
+    /** This server's CONNECT for {@code request}, without the cluster name. */
+    PeerHandshake credentials(RouteRequest request) {
         return PeerHandshake.empty()
                 .withAlways("echo", true)
                 .withAlways("verbose", false)
                 .withAlways("pedantic", false)
-                .withLogin(login)
+                .withLogin(loginFor(request))
                 .withAlways("tls_required", options.tls() != null)
                 .withAlways("headers", true)
                 .with("name", info.serverId())
                 .with("lnoc", true);
+    }
+
+    /** A request can outlive a reload, so its own credentials count only while they are still configured for its address. */
+    private @Nullable ServerLogin loginFor(RouteRequest request) {
+        List<RouteRequest> configured =
+                requests().stream().filter(request::isTo).toList();
+        if (configured.isEmpty()) {
+            return options.login();
+        }
+        boolean isCurrent = configured.stream().anyMatch(each -> Objects.equals(each.login(), request.login()));
+        return isCurrent ? request.login() : configured.get(0).login();
     }
 
     /** Whether the subject of {@code message} is denied for export. */

@@ -143,7 +143,7 @@ public final class Routes implements AutoCloseable {
 
     /** This server's CONNECT. */
     PeerHandshake credentials(RouteRequest request) {
-        return name.addTo(settings.credentials(request.login()));
+        return name.addTo(settings.credentials(request));
     }
 
     /** Checks another server's CONNECT. Calls {@code answer} with the rejection or null, possibly on another thread. */
@@ -332,8 +332,7 @@ public final class Routes implements AutoCloseable {
     private void lookFor(ClusterPeer lost, Route route) {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isKnown) {
-            RouteRequest request =
-                    Gossip.requestBack(route, lost.info(), settings.options().login());
+            RouteRequest request = Gossip.requestBack(route, lost.info());
             dialers.add(request, lost.id(), settings.implicitAttempts())
                     .start(route.request() == null ? OTHERS_TURN_NANOS : 0);
         }
@@ -361,7 +360,7 @@ public final class Routes implements AutoCloseable {
                 && !said.serverId().isEmpty()
                 && !said.serverId().equals(settings.info().serverId())
                 && peers.find(said.serverId()) == null) {
-            RouteRequest request = Gossip.request(said, settings.options().login());
+            RouteRequest request = Gossip.request(said);
             dialers.heardOf(request, said.serverId(), settings.implicitAttempts());
         }
     }

@@ -23,7 +23,7 @@ class GossipTest {
                 .with("port", 6222)
                 .with("ip", advertised);
 
-        RouteRequest request = Gossip.request(told, null);
+        RouteRequest request = Gossip.request(told);
 
         assertThat(request.host()).isEqualTo(host);
         assertThat(request.port()).isEqualTo(port);
