@@ -2,13 +2,14 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the route to one server of the cluster. Owned by the loop of {@link Routes}. */
 final class RouteDialer implements Dialer.Target {
     private final Routes routes;
     private final RouteRequest request;
-    private final int attemptsMax;
+    private final IntSupplier attemptsMax;
     private final Dialer dialer;
     /** The ID of the server last seen at the address; it changes on each restart. */
     private @Nullable String serverId;
@@ -17,9 +18,9 @@ final class RouteDialer implements Dialer.Target {
      * Creates a dialer for {@code request}.
      *
      * @param serverId the server to connect to, or null if only its address is known
-     * @param attemptsMax the maximum number of attempts
+     * @param attemptsMax the maximum number of attempts, which a reload may change
      */
-    RouteDialer(Routes routes, RouteRequest request, @Nullable String serverId, int attemptsMax) {
+    RouteDialer(Routes routes, RouteRequest request, @Nullable String serverId, IntSupplier attemptsMax) {
         this.routes = routes;
         this.request = request;
         this.serverId = serverId;
@@ -71,7 +72,7 @@ final class RouteDialer implements Dialer.Target {
 
     @Override
     public boolean failed(int attempts, String why) {
-        boolean goesOn = attempts < attemptsMax;
+        boolean goesOn = attempts < attemptsMax.getAsInt();
         String text = "Error trying to connect to route (attempt " + attempts + "): " + why;
         if (request.isConfigured() || attempts == 1 && request.resolved() == null) {
             routes.log().write(dialer.levelOfFailure(), text);

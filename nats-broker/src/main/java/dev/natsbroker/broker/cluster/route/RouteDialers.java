@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +55,7 @@ final class RouteDialers {
                         matching(dialer -> dialer.request().equals(request)).isEmpty())
                 .toList()
                 .forEach(request -> {
-                    add(request, null, Integer.MAX_VALUE).start(0);
+                    add(request, null, () -> Integer.MAX_VALUE).start(0);
                     if (NetUtil.createByteArrayFromIpAddressString(request.host()) == null) {
                         lookUp(request);
                     }
@@ -90,7 +91,7 @@ final class RouteDialers {
             requestsBehind(named)
                     .filter(request ->
                             matching(dialer -> dialer.request().equals(request)).isEmpty())
-                    .forEach(request -> add(request, null, 1).start(0));
+                    .forEach(request -> add(request, null, () -> 1).start(0));
         }
         removeUnnamed();
         countConfigured();
@@ -166,17 +167,21 @@ final class RouteDialers {
     }
 
     /** Connects immediately to a server that was discovered by gossip. */
-    void heardOf(RouteRequest request, String serverId, int attemptsMax) {
+    void heardOf(RouteRequest request, String serverId) {
         List<RouteDialer> known =
                 matching(dialer -> dialer.isFor(serverId) || dialer.request().isTo(request));
         known.forEach(dialer -> dialer.dialer().expedite());
         if (known.isEmpty()) {
-            add(request, serverId, attemptsMax).start(0);
+            addDiscovered(request, serverId).start(0);
         }
     }
 
     /** Returns the dialer, which the caller starts. */
-    Dialer add(RouteRequest request, @Nullable String serverId, int attemptsMax) {
+    Dialer addDiscovered(RouteRequest request, String serverId) {
+        return add(request, serverId, () -> routes.settings().implicitAttempts());
+    }
+
+    private Dialer add(RouteRequest request, @Nullable String serverId, IntSupplier attemptsMax) {
         RouteDialer added = new RouteDialer(routes, request, serverId, attemptsMax);
         dialers.add(added);
         return added.dialer();

@@ -145,15 +145,18 @@ record RouteSettings(
                 .with("lnoc", true);
     }
 
-    /** A request can outlive a reload, so its own credentials count only while they are still configured for its address. */
+    /**
+     * A request can outlive a reload, so its own credentials count only while they are still configured: for its address, or for any
+     * address if a reload has replaced its host name.
+     */
     private @Nullable ServerLogin loginFor(RouteRequest request) {
-        List<RouteRequest> configured =
-                requests().stream().filter(request::isTo).toList();
-        if (configured.isEmpty()) {
-            return options.login();
+        List<RouteRequest> all = requests();
+        List<RouteRequest> toAddress = all.stream().filter(request::isTo).toList();
+        List<RouteRequest> candidates = toAddress.isEmpty() ? all : toAddress;
+        if (candidates.stream().anyMatch(each -> Objects.equals(each.login(), request.login()))) {
+            return request.login();
         }
-        boolean isCurrent = configured.stream().anyMatch(each -> Objects.equals(each.login(), request.login()));
-        return isCurrent ? request.login() : configured.get(0).login();
+        return toAddress.isEmpty() ? options.login() : toAddress.get(0).login();
     }
 
     /** Whether the subject of {@code message} is denied for export. */

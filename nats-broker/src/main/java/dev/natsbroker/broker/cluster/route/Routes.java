@@ -290,7 +290,7 @@ public final class Routes implements AutoCloseable {
     private void openNext(@Nullable RouteRequest request, @Nullable ClusterPeer peer, Consumer<Dialer> start) {
         RouteRequest next = request == null || peer == null || isStopped ? null : peer.openNext(request);
         if (peer != null && next != null) {
-            start.accept(new RouteDialer(this, next, peer.id(), 1).dialer());
+            start.accept(new RouteDialer(this, next, peer.id(), () -> 1).dialer());
         }
     }
 
@@ -333,8 +333,7 @@ public final class Routes implements AutoCloseable {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isKnown) {
             RouteRequest request = Gossip.requestBack(route, lost.info());
-            dialers.add(request, lost.id(), settings.implicitAttempts())
-                    .start(route.request() == null ? OTHERS_TURN_NANOS : 0);
+            dialers.addDiscovered(request, lost.id()).start(route.request() == null ? OTHERS_TURN_NANOS : 0);
         }
     }
 
@@ -361,7 +360,7 @@ public final class Routes implements AutoCloseable {
                 && !said.serverId().equals(settings.info().serverId())
                 && peers.find(said.serverId()) == null) {
             RouteRequest request = Gossip.request(said);
-            dialers.heardOf(request, said.serverId(), settings.implicitAttempts());
+            dialers.heardOf(request, said.serverId());
         }
     }
 

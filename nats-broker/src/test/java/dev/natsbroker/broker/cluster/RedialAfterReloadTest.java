@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A route that was first requested before a reload has to use the password of that reload. All servers know only the first one. */
+/** A route that was first requested before a reload has to use the settings of that reload. All servers know only the first one. */
 @Tag("full")
-class RoutePasswordReloadTest {
+class RedialAfterReloadTest {
     private static final Duration SOON = Duration.ofSeconds(15);
 
     @AutoClose
@@ -25,7 +25,7 @@ class RoutePasswordReloadTest {
     private final SimulatedServer second = servers.get(1);
     private final SimulatedServer third = servers.get(2);
 
-    RoutePasswordReloadTest() {
+    RedialAfterReloadTest() {
         servers.forEach(SimulatedServer::expectWrongPasswords);
     }
 
@@ -45,7 +45,7 @@ class RoutePasswordReloadTest {
     @Test
     void shouldReconnectDiscoveredServersThatHadLostEachOtherBeforeTheReload() {
         start(servers, password("old"));
-        network.linesBetween(second, third).forEach(RoutePasswordReloadTest::cut);
+        network.linesBetween(second, third).forEach(RedialAfterReloadTest::cut);
         network.pass(Duration.ofMillis(500));
 
         servers.forEach(server -> server.reload(password("new")));
@@ -85,6 +85,38 @@ class RoutePasswordReloadTest {
                         .replace("routes: [", "routes: [\"nats://route:wrong@" + first.routeAddress() + "\", "));
 
         assertThat(routesOf(second)).isEqualTo(routesInAPool());
+    }
+
+    @Test
+    void shouldKeepThePasswordOfARouteWhoseHostNameWasReplaced() {
+        network.name("all", List.of(first, third));
+        start(List.of(first, third), password("right"));
+        String byName = first.routeAddress().replace(first.address(), "all");
+        start(List.of(second), conf -> inUrls("right", conf).replace(first.routeAddress(), byName));
+        int routes = routesOf(second);
+        assertThat(routes).isEqualTo(2 * routesInAPool());
+
+        second.reload(conf -> inUrls("right", conf));
+        network.pass(SOON);
+        cut(network.linesBetween(second, third).get(1));
+        network.pass(SOON);
+
+        assertThat(routesOf(second)).isEqualTo(routes);
+    }
+
+    @Test
+    void shouldRedialADiscoveredServerAsOftenAsTheReloadAllows() {
+        start(servers, conf -> conf.replace("cluster { ", "cluster { connect_retries: 2, "));
+        // Afterwards, each of the two servers has dialed the other.
+        network.linesBetween(second, third).forEach(RedialAfterReloadTest::cut);
+        network.pass(SOON);
+
+        servers.forEach(server -> server.reload(conf -> conf.replace("connect_retries: 2", "connect_retries: 1000")));
+        network.separate(second, third);
+        network.linesBetween(second, third).forEach(RedialAfterReloadTest::cut);
+        network.pass(Duration.ofMinutes(2));
+
+        assertThat(network.heal()).isLessThan(Duration.ofMinutes(1));
     }
 
     private void start(List<SimulatedServer> some, UnaryOperator<String> change) {
