@@ -5,8 +5,9 @@ import org.junit.jupiter.api.Test;
 
 /** Whether a connection hears itself. */
 class EchoTest {
+    /** Not shared: a server may still have the subscriptions of a client that the previous test has just closed. */
     @AutoClose
-    private static final TestServer server = TestServer.start();
+    private final TestServer server = TestServer.start();
 
     @Test
     void shouldHearItselfByDefault() {

@@ -183,6 +183,11 @@ class FramingTest {
             "MSG bar 22 3\r\n\r\n\n",
             "PONG");
 
+    /** The server may notice a close late, and give the next session's message to this member of the queue group. */
+    private static void expectAnswersAndLeave(RawClient client) {
+        client.expect(ANSWERS).send("UNSUB 22\r\n").expectSilenceUntilPong();
+    }
+
     @Test
     void shouldAcceptASessionByteByByte() {
         try (RawClient client = server.open()) {
@@ -190,7 +195,7 @@ class FramingTest {
                 client.send(new byte[] {b});
             }
 
-            client.expect(ANSWERS);
+            expectAnswersAndLeave(client);
         }
     }
 
@@ -209,7 +214,7 @@ class FramingTest {
                     from = to;
                 }
 
-                client.expect(ANSWERS);
+                expectAnswersAndLeave(client);
             }
         }
     }

@@ -11,8 +11,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NoRespondersTest {
     private static final String[] REQUESTER = {"\"headers\":true", "\"no_responders\":true"};
 
+    /** Not shared: a server may still have the subscriptions of a client that the previous test has just closed. */
     @AutoClose
-    private static final TestServer server = TestServer.start();
+    private final TestServer server = TestServer.start();
 
     private static String status(String reply, String sid, String subject) {
         int length = 32 + subject.length();

@@ -11,8 +11,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queue groups: one member of each group gets a message. */
 class QueueGroupTest {
+    /** Not shared: a server may still have the subscriptions of a client that the previous test has just closed. */
     @AutoClose
-    private static final TestServer server = TestServer.start();
+    private final TestServer server = TestServer.start();
 
     @Test
     void shouldGiveEachMessageToOneMemberFairly() {

@@ -7,8 +7,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** UNSUB, at once and after a number of messages. */
 class UnsubscribeTest {
+    /** Not shared: a server may still have the subscriptions of a client that the previous test has just closed. */
     @AutoClose
-    private static final TestServer server = TestServer.start();
+    private final TestServer server = TestServer.start();
 
     private static final String ONE = "PUB foo 1\r\nx\r\n";
     private static final String GOT = "MSG foo 1 1\r\nx\r\n";
