@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.natsbroker</groupId>
   <artifactId>nats-broker-parent</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>NATS Broker</name>
   <description>A NATS server for the JVM, wire-compatible with nats-server.</description>
@@ -516,6 +516,20 @@
                 <oldVersion>
                   <file>
                     <path>${project.basedir}/src/api/${project.artifactId}-0.7.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>api-0.8.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/api/${project.artifactId}-0.8.0.jar</path>
                   </file>
                 </oldVersion>
               </configuration>
