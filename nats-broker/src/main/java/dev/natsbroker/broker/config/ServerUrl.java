@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.apiguardian.api.API;
@@ -19,7 +20,7 @@ public record ServerUrl(
     private static final String DEFAULT_SCHEME = "nats";
 
     /**
-     * Parses a URL; {@code host:port} is also accepted.
+     * Parses a URL; {@code host:port} is also accepted. The host may have underscores, and labels that begin with a digit.
      *
      * @throws IllegalArgumentException if the string is not a valid URL
      */
@@ -30,15 +31,15 @@ public record ServerUrl(
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException("is not a server URL: use nats://host:port", e);
         }
-        String host = uri.getHost();
-        if (host == null) {
+        UrlAuthority authority = UrlAuthority.of(uri);
+        if (authority == null) {
             throw new IllegalArgumentException("has a missing or invalid host: use nats://host:port");
         }
         return new ServerUrl(
                 uri.getScheme(),
-                host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-                Math.max(0, uri.getPort()),
-                login(uri.getUserInfo()),
+                authority.host(),
+                Math.max(0, authority.port()),
+                login(authority.userInfo()),
                 uri.getPath());
     }
 
@@ -54,7 +55,7 @@ public record ServerUrl(
 
     /** Whether this is a WebSocket URL. */
     public boolean isWebSocket() {
-        return "ws".equals(scheme) || "wss".equals(scheme);
+        return "ws".equalsIgnoreCase(scheme) || "wss".equalsIgnoreCase(scheme);
     }
 
     /** Returns a copy with the given port. */
@@ -69,7 +70,7 @@ public record ServerUrl(
      */
     @API(status = API.Status.INTERNAL)
     public ServerUrl withLeafNodePort() {
-        int ofWebSocket = scheme.equals("ws") ? 80 : 443;
+        int ofWebSocket = scheme.equalsIgnoreCase("ws") ? 80 : 443;
         return port != 0 ? this : withPort(isWebSocket() ? ofWebSocket : LeafNodeOptions.DEFAULT_PORT);
     }
 
@@ -86,6 +87,6 @@ public record ServerUrl(
     /** The URL without user and password. */
     @Override
     public String toString() {
-        return scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + path;
+        return scheme + "://" + UrlAuthority.join(host, port) + path;
     }
 }

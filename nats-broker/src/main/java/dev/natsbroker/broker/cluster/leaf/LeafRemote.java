@@ -127,7 +127,9 @@ final class LeafRemote extends ServerPool {
     }
 
     boolean wantsTls() {
-        return options().tls() != null || "tls".equals(url().scheme()) || "wss".equals(url().scheme());
+        return options().tls() != null
+                || "tls".equalsIgnoreCase(url().scheme())
+                || "wss".equalsIgnoreCase(url().scheme());
     }
 
     /** Whether the TLS handshake comes before the other server's INFO. Only a listener has a fallback. */
