@@ -250,6 +250,7 @@
               <sourceFileExclude>dev/natsbroker/spring/client/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/producer/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/pull/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/client/dial/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/wire/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/core/connection/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/consumer/*.java</sourceFileExclude>

@@ -3,6 +3,7 @@ package dev.natsbroker.test;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
 import dev.natsbroker.autoconfigure.client.NatsConnectionProperties;
 import dev.natsbroker.autoconfigure.client.PropertiesNatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.StartedServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -13,7 +14,7 @@ import org.springframework.boot.ssl.SslBundle;
  * @param ownLogins whether connections authenticate with their own properties instead
  */
 record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login login, boolean ownLogins)
-        implements NatsConnectionDetails {
+        implements NatsConnectionDetails, StartedServer {
     static EmbeddedNatsConnectionDetails of(TestAccount account, boolean ownLogins) {
         return new EmbeddedNatsConnectionDetails(account.urls(), account.login(), ownLogins);
     }
@@ -21,6 +22,11 @@ record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login log
     @Override
     public List<String> getServers() {
         return servers;
+    }
+
+    @Override
+    public boolean isInProcess() {
+        return true;
     }
 
     /** Applies to all connections, so that no test reaches the application's real servers. */
@@ -50,7 +56,7 @@ record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login log
     }
 
     /** Uses the application's properties, except those that refer to other servers. */
-    private static final class OwnLogin extends PropertiesNatsConnectionDetails {
+    private static final class OwnLogin extends PropertiesNatsConnectionDetails implements StartedServer {
         private final List<String> servers;
 
         OwnLogin(List<String> servers, NatsConnectionProperties properties) {
@@ -61,6 +67,11 @@ record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login log
         @Override
         public List<String> getServers() {
             return servers;
+        }
+
+        @Override
+        public boolean isInProcess() {
+            return true;
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.autoconfigure.client.NatsProperties;
 import dev.natsbroker.autoconfigure.client.PropertiesNatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.StartedServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
@@ -10,7 +11,7 @@ import org.springframework.boot.ssl.SslBundles;
  * Points the application's connection at its embedded broker, and starts the broker if a bean connects before the broker's lifecycle phase.
  * Everything except the address comes from the properties.
  */
-final class EmbeddedBrokerConnectionDetails extends PropertiesNatsConnectionDetails {
+final class EmbeddedBrokerConnectionDetails extends PropertiesNatsConnectionDetails implements StartedServer {
     private final NatsBrokerLifecycle lifecycle;
     private final LocalNatsPort port;
 
@@ -22,6 +23,11 @@ final class EmbeddedBrokerConnectionDetails extends PropertiesNatsConnectionDeta
         super(properties, sslBundles);
         this.lifecycle = lifecycle;
         this.port = port;
+    }
+
+    @Override
+    public boolean isInProcess() {
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.client.dial.NameMismatchException;
 import dev.natsbroker.spring.core.ConnectionStoppedException;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import io.nats.client.AuthenticationException;
@@ -32,6 +33,11 @@ final class NatsConnectionFailureAnalyzer extends AbstractFailureAnalyzer<NatsCo
         if (find(failure, AuthenticationException.class) != null) {
             return "Check nats.username and nats.password, nats.token, nats.nkey-seed with nats.jwt, or"
                     + " nats.credentials-file, against the users of the server.";
+        }
+        if (find(failure, NameMismatchException.class) != null) {
+            return "Use a name of the certificate in nats.servers, or give the server a certificate for the name that you"
+                    + " use. nats.ssl.verify-hostname=false turns the check off, but then any host with a trusted"
+                    + " certificate can get the login.";
         }
         if (find(failure, SSLException.class) != null) {
             return "Check nats.ssl.bundle: it must trust the server's certificate, and have one of its own if the server"

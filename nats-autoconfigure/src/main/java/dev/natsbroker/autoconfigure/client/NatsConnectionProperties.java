@@ -262,6 +262,9 @@ public class NatsConnectionProperties {
         /** Whether to perform the TLS handshake before the server sends INFO. */
         private boolean tlsFirst = false;
 
+        /** Whether the server's certificate must be issued for the host in the URL. */
+        private boolean verifyHostname = true;
+
         public boolean isEnabled() {
             return enabled;
         }
@@ -284,6 +287,14 @@ public class NatsConnectionProperties {
 
         public void setTlsFirst(boolean tlsFirst) {
             this.tlsFirst = tlsFirst;
+        }
+
+        public boolean isVerifyHostname() {
+            return verifyHostname;
+        }
+
+        public void setVerifyHostname(boolean verifyHostname) {
+            this.verifyHostname = verifyHostname;
         }
     }
 

@@ -1,5 +1,9 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.client.dial.Dialer;
+import dev.natsbroker.spring.client.dial.NameCheck;
+import dev.natsbroker.spring.client.dial.TrustTrackingBuilder;
+import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.AuthHandler;
 import io.nats.client.JetStreamOptions;
@@ -47,7 +51,7 @@ final class NatsOptionsMapper {
      * @throws InvalidNatsPropertiesException if the options are invalid
      */
     Options options() {
-        Options.Builder options = new Options.Builder();
+        TrustTrackingBuilder options = new TrustTrackingBuilder();
         // The library sends subjects as UTF-8 in any case, but would garble those that it receives.
         options.supportUTF8Subjects();
         mapOtherOptions(options);
@@ -57,7 +61,26 @@ final class NatsOptionsMapper {
         mapAuthentication(options);
         mapSsl(options);
         customizers.forEach(customizer -> customizer.customize(connection, options));
-        return options.build();
+        Options built = options.build();
+        boolean isOwn = options.hasOwnTrust() && !(built.getSslContext() instanceof CurrentSslContext);
+        // An own context can be the JVM's default, which the factory would verify unless it is told not to.
+        boolean isLeftAlone = isOwn && properties.getSsl().isVerifyHostname();
+        return Dialer.prepare(built, isLeftAlone ? null : nameCheck()).build();
+    }
+
+    private NameCheck nameCheck() {
+        List<String> otherNames = details instanceof StartedServer server ? server.certificateNames() : List.of();
+        boolean isInProcess = details instanceof StartedServer server && server.isInProcess();
+        return new NameCheck(
+                properties.getSsl().isVerifyHostname(),
+                otherNames,
+                isInProcess ? details.getServers() : List.of(),
+                "To accept any trusted certificate, set " + verifyHostnameProperty() + "=false");
+    }
+
+    private String verifyHostnameProperty() {
+        return (connection.equals(NatsConnections.DEFAULT) ? "nats" : "nats.connections." + connection)
+                + ".ssl.verify-hostname";
     }
 
     /**
@@ -68,7 +91,14 @@ final class NatsOptionsMapper {
      */
     void check() {
         warnOfHalfAUser();
-        Options.Builder options = new Options.Builder();
+        if (!properties.getSsl().isVerifyHostname()) {
+            log.warn(
+                    "NATS connection '{}' does not verify the server's name, because {} is false: any host with a trusted"
+                            + " certificate can get its login and messages",
+                    connection,
+                    verifyHostnameProperty());
+        }
+        Options.Builder options = new TrustTrackingBuilder();
         mapOtherOptions(options);
         mapReconnect(options);
         mapAuthentication(options);

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.health;
 
+import dev.natsbroker.spring.client.dial.Dialer;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.connection.DeniedSubjects;
@@ -73,6 +74,9 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         }
         if (connection == null) {
             builder.down().withDetail("status", "not connected yet");
+            if (connectionFactory instanceof DefaultNatsConnectionFactory own) {
+                describeFailure(builder, own.connectFailure());
+            }
             return;
         }
         Status status = connectionFactory.getStatus();
@@ -90,6 +94,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         } else {
             builder.down();
             describeLastError(builder, connection);
+            describeFailure(builder, Dialer.mismatchOf(connection.getOptions()));
         }
     }
 
@@ -191,6 +196,12 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         builder.withDetail("serverName", String.valueOf(server.getServerName()))
                 .withDetail("serverVersion", String.valueOf(server.getVersion()))
                 .withDetail("jetStream", server.isJetStreamAvailable());
+    }
+
+    private static void describeFailure(Health.Builder builder, @Nullable Exception failure) {
+        if (failure != null) {
+            builder.withDetail("lastError", Secrets.hide(String.valueOf(failure.getMessage())));
+        }
     }
 
     private static void describeLastError(Health.Builder builder, Connection connection) {

@@ -2,8 +2,10 @@ package dev.natsbroker.autoconfigure.testcontainers;
 
 import dev.natsbroker.autoconfigure.client.ContainerLogin;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.StartedServer;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
@@ -48,7 +50,7 @@ final class NatsContainerConnectionDetailsFactory
     }
 
     private static final class NatsContainerConnectionDetails extends ContainerConnectionDetails<GenericContainer<?>>
-            implements NatsConnectionDetails {
+            implements NatsConnectionDetails, StartedServer {
         private NatsContainerConnectionDetails(ContainerConnectionSource<GenericContainer<?>> source) {
             super(source);
         }
@@ -57,6 +59,12 @@ final class NatsContainerConnectionDetailsFactory
         public List<String> getServers() {
             GenericContainer<?> container = getContainer();
             return List.of("nats://" + container.getHost() + ":" + container.getMappedPort(CLIENT_PORT));
+        }
+
+        @Override
+        public List<String> certificateNames() {
+            return Stream.concat(LOCAL_NAMES.stream(), getContainer().getNetworkAliases().stream())
+                    .toList();
         }
 
         @Override

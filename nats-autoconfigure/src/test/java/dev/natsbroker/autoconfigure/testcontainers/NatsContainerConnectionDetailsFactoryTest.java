@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.StartedServer;
 import io.nats.client.Connection;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,16 @@ class NatsContainerConnectionDetailsFactoryTest {
         contextRunner
                 .withUserConfiguration(WithoutName.class)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("No ConnectionDetails found"));
+    }
+
+    @Test
+    void shouldLetTheCertificateHaveALocalNameOrANetworkAlias() {
+        WithoutName.broker = new NotStarted().withNetworkAliases("queue");
+
+        contextRunner
+                .withUserConfiguration(WithoutName.class)
+                .run(context -> assertThat(context.getBean(StartedServer.class).certificateNames())
+                        .contains("localhost", "queue"));
     }
 
     @Test

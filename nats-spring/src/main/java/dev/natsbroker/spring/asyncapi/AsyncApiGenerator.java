@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.asyncapi;
 
+import dev.natsbroker.spring.client.dial.ServerUrls;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
@@ -74,12 +75,9 @@ public final class AsyncApiGenerator {
         List<URI> configured =
                 connection == null ? List.of() : connection.getOptions().getServers();
         if (!configured.isEmpty()) {
-            URI first = configured.get(0);
+            String authority = ServerUrls.readable(configured.get(0).getRawAuthority());
             servers.putObject(Keys.sanitize(factory.getName()))
-                    .put(
-                            "host",
-                            first.getRawAuthority()
-                                    .substring(first.getRawAuthority().lastIndexOf('@') + 1))
+                    .put("host", authority.substring(authority.lastIndexOf('@') + 1))
                     .put("protocol", "nats");
         }
     }

@@ -33,6 +33,11 @@
  *       <td>the same, and {@code PackingSenderTest.shouldAddAnIdToPackedAndSingleMessagesAlike}<td>publishing in bulk
  *   <tr><td>A clone of a {@code PublishAck} with another sequence is a whole acknowledgement.
  *       <td>{@code AcknowledgedTest.shouldLookLikeASingleAcknowledgement}<td>a constructor from its fields
+ *   <tr><td>It takes each server from its pool just before it connects, and secures the socket with a factory of the options' context.
+ *       <td>{@code ServerNameTest.shouldRequireOfEachUrlItsOwnName}, {@code ServerNameTest.shouldVerifyAtEachReconnect}
+ *       <td>a check of the server's name, and SNI
+ *   <tr><td>It resolves and connects to the {@code getHost} of a pool's URL, and its builder passes all URLs through {@code servers}.
+ *       <td>{@code ServerNameTest.shouldKeepTheLoginInTheUrlOfAnEscapedName}, {@code ServerUrlsTest}<td>URLs with any host name
  *   <tr><td>The classes in {@code ClientClasses} are those that connecting loads. A missing one only makes the start slower.
  *       <td>{@code ClientLibraryTest.shouldPreloadClassesThatExist}<td>none
  * </table>

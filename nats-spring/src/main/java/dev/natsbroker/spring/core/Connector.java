@@ -3,6 +3,8 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.ReaderWatch;
 import dev.natsbroker.spring.client.SocketCheck;
+import dev.natsbroker.spring.client.dial.Dialer;
+import dev.natsbroker.spring.client.dial.ServerUrls;
 import dev.natsbroker.spring.core.connection.ConnectionErrors;
 import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import io.nats.client.AuthenticationException;
@@ -145,25 +147,36 @@ final class Connector {
     private Connection connect(Options current) {
         ConnectionErrors errors =
                 new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer, this::onServerError);
-        Options.Builder own = ClientOptions.copyOf(current).errorListener(errors);
+        Options.Builder own = Dialer.prepare(current).errorListener(errors);
         if (SocketCheck.passes()) {
             own.dataPortType(FilteringDataPort.typeFor(current));
         }
+        Options dialing = own.build();
         try {
-            Connection connection = ReaderWatch.connect(name, own.build());
+            Connection connection = ReaderWatch.connect(name, dialing);
             errors.connectionEstablished();
             return connection;
         } catch (AuthenticationException e) {
-            throw new NatsConnectionException(
-                    "NATS connection '" + name + "' was refused by " + servers(current) + ": " + e.getMessage(), e);
+            throw refused(current, e);
         } catch (IOException e) {
+            String refusal = errors.refusedLogin();
+            if (refusal != null) {
+                throw refused(
+                        current,
+                        new AuthenticationException("Authentication error connecting to NATS server: " + refusal));
+            }
+            Throwable cause = causeOf(e, errors, dialing);
             throw new NatsConnectionException(
-                    "NATS connection '" + name + "' to " + servers(current) + " failed: " + reason(e, errors),
-                    causeOf(e, errors));
+                    "NATS connection '" + name + "' to " + servers(current) + " failed: " + reason(cause), cause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NatsConnectionException("Interrupted while connecting to " + servers(current), e);
         }
+    }
+
+    private NatsConnectionException refused(Options current, AuthenticationException e) {
+        return new NatsConnectionException(
+                "NATS connection '" + name + "' was refused by " + servers(current) + ": " + e.getMessage(), e);
     }
 
     private void onServerError(Connection connection, String error) {
@@ -173,18 +186,18 @@ final class Connector {
 
     private static String servers(Options options) {
         return options.getServers().stream()
-                .map(uri -> uri.getScheme() + "://" + uri.getHost() + ":" + uri.getPort())
+                .map(uri -> uri.getScheme() + "://" + ServerUrls.readable(uri.getHost()) + ":" + uri.getPort())
                 .toList()
                 .toString();
     }
 
-    private static Throwable causeOf(IOException e, ConnectionErrors errors) {
-        Exception reported = errors.lastException();
+    private static Throwable causeOf(IOException e, ConnectionErrors errors, Options dialing) {
+        Exception mismatch = Dialer.mismatchOf(dialing);
+        Exception reported = mismatch == null ? errors.lastException() : mismatch;
         return reported == null ? e : reported;
     }
 
-    private static String reason(IOException e, ConnectionErrors errors) {
-        Throwable cause = causeOf(e, errors);
+    private static String reason(Throwable cause) {
         for (Throwable t = cause; t != null; t = t.getCause()) {
             if (t instanceof GeneralSecurityException || t.getCause() == null) {
                 return t.getMessage() == null ? t.toString() : t.getMessage();

@@ -137,6 +137,17 @@ public final class DefaultNatsConnectionFactory
     }
 
     /**
+     * For the health: why the last attempt to make the first connection has failed; null if none has.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public @Nullable NatsConnectionException connectFailure() {
+        Connector connector = current.connector();
+        return connector == null ? null : connector.lastFailure();
+    }
+
+    /**
      * For the meters.
      *
      * @hidden
@@ -313,8 +324,7 @@ public final class DefaultNatsConnectionFactory
     }
 
     private NatsConnectionException notInTime() {
-        Connector connector = current.connector();
-        NatsConnectionException reason = connector == null ? null : connector.lastFailure();
+        NatsConnectionException reason = connectFailure();
         Duration waited = settings.waitTimeout();
         return reason == null
                 ? new NatsConnectionException(

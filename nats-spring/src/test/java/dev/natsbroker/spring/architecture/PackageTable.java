@@ -23,6 +23,7 @@ final class PackageTable {
         row("client", "support");
         row("client.producer", "support");
         row("client.pull");
+        row("client.dial");
         row("observation");
         row("change");
         row("result", "support", "support.converter");

@@ -2,7 +2,9 @@ package dev.natsbroker.autoconfigure.docker.compose;
 
 import dev.natsbroker.autoconfigure.client.ContainerLogin;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.StartedServer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.docker.compose.core.RunningService;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionDetailsFactory;
@@ -26,22 +28,29 @@ final class NatsDockerComposeConnectionDetailsFactory
     }
 
     private static final class NatsDockerComposeConnectionDetails extends DockerComposeConnectionDetails
-            implements NatsConnectionDetails {
+            implements NatsConnectionDetails, StartedServer {
         private final String url;
+        private final String serviceName;
         private final ContainerLogin login;
         private final @Nullable SslBundle sslBundle;
 
         NatsDockerComposeConnectionDetails(RunningService service) {
             super(service);
             this.url = "nats://" + service.host() + ":" + service.ports().get(NatsServices.CLIENT_PORT);
+            this.serviceName = ComposeFile.nameOf(service);
             this.login =
-                    ContainerLogin.of(service.env(), ComposeFile.of(service).command(ComposeFile.nameOf(service)));
+                    ContainerLogin.of(service.env(), ComposeFile.of(service).command(serviceName));
             this.sslBundle = getSslBundle(service);
         }
 
         @Override
         public List<String> getServers() {
             return List.of(url);
+        }
+
+        @Override
+        public List<String> certificateNames() {
+            return Stream.concat(LOCAL_NAMES.stream(), Stream.of(serviceName)).toList();
         }
 
         @Override

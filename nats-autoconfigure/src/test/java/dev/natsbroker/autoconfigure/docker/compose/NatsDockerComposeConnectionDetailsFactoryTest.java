@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.docker.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.StartedServer;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +123,17 @@ class NatsDockerComposeConnectionDetailsFactoryTest {
                 .isEqualTo(connects);
         assertThat(detailsOf(new Service("nats-broker", Map.of(), label), application))
                 .isNotNull();
+    }
+
+    @Test
+    void shouldLetTheCertificateHaveALocalNameOrThatOfTheService() throws Exception {
+        Service service = new Service("nats", Map.of(), Map.of("com.docker.compose.service", "queue"));
+
+        assertThat(detailsOf(service))
+                .isInstanceOfSatisfying(
+                        StartedServer.class,
+                        server -> assertThat(server.certificateNames())
+                                .containsExactly("localhost", "127.0.0.1", "[::1]", "queue"));
     }
 
     @Test

@@ -8,10 +8,13 @@ import io.nats.client.ErrorListener;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.support.Status;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +26,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectionErrors implements ErrorListener, ConnectionName {
     private static final Logger log = LoggerFactory.getLogger(ConnectionEvents.LOGGER);
+    private static final Pattern LOGIN_ERROR =
+            Pattern.compile("(?i)authorization violation|^user authentication|^account authentication expired");
 
     private final String name;
     private final @Nullable ErrorListener application;
     private final LongConsumer onSlowConsumer;
     private final BiConsumer<Connection, String> onServerError;
     private volatile @Nullable Exception lastException;
+    private volatile @Nullable String refusedLogin;
     private volatile boolean established;
     /** The current outage, identified by the number of earlier connects, and the reasons why its reconnect attempts failed. */
     private volatile long outage;
@@ -56,12 +62,21 @@ public final class ConnectionErrors implements ErrorListener, ConnectionName {
         established = true;
     }
 
+    /** An address that was not reached does not hide what a server at another address has answered. */
     public @Nullable Exception lastException() {
         return lastException;
     }
 
+    /** The error with which a server has refused the login. The client library forgets it when it tries the next address. */
+    public @Nullable String refusedLogin() {
+        return refusedLogin;
+    }
+
     @Override
     public void errorOccurred(Connection connection, String error) {
+        if (LOGIN_ERROR.matcher(error).find()) {
+            refusedLogin = error;
+        }
         onServerError.accept(connection, error);
         if (application != null) {
             application.errorOccurred(connection, error);
@@ -72,7 +87,9 @@ public final class ConnectionErrors implements ErrorListener, ConnectionName {
 
     @Override
     public void exceptionOccurred(Connection connection, Exception exception) {
-        lastException = exception;
+        if (lastException == null || !isUnreachable(exception)) {
+            lastException = exception;
+        }
         if (application != null) {
             application.exceptionOccurred(connection, exception);
         } else if (established && isNews(connection, exception)) {
@@ -80,6 +97,11 @@ public final class ConnectionErrors implements ErrorListener, ConnectionName {
         } else {
             log.debug("NATS connection '{}': attempt to connect failed", name, Secrets.hideIn(exception));
         }
+    }
+
+    /** The client library wraps the failures that come after the socket has connected. */
+    private static boolean isUnreachable(Exception exception) {
+        return exception instanceof SocketException || exception instanceof SocketTimeoutException;
     }
 
     /** Reconnect attempts fail repeatedly for the same reasons, so each reason is reported once per outage. */
