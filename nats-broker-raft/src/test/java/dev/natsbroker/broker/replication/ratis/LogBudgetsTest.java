@@ -6,6 +6,7 @@ import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ServerBudget;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ class LogBudgetsTest {
     private static final Duration NEVER = Duration.ofSeconds(30);
 
     private final CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
+    private final Map<String, Duration> electionTimeouts = new HashMap<>(Map.of("s0", NEVER, "s1", NEVER, "s2", NEVER));
     private TestGroup group;
     private TestMember leader;
 
@@ -35,7 +37,7 @@ class LogBudgetsTest {
 
     @BeforeEach
     void found() {
-        group = new TestGroup(directory, 3, 3, Map.of("s0", NEVER, "s1", NEVER, "s2", NEVER));
+        group = new TestGroup(directory, 3, 3, electionTimeouts);
         leader = group.member(0);
         group.await("the term of s0", () -> {
             group.leader().log.transferLeadership(leader.name, "a test asks");
@@ -134,6 +136,8 @@ class LogBudgetsTest {
         keeping.checkpoint = mark;
         crowd(keeping.budgets.files, MUCH);
 
+        // The restarts need an election, and a split vote needs further rounds.
+        electionTimeouts.replaceAll((server, never) -> Duration.ofSeconds(1));
         group.reopen(keeping);
 
         // The leader starts later, so its first review follows that of the other member.
