@@ -59,6 +59,28 @@ class MissingServersTest {
         }
     }
 
+    /** The routes of a dead machine close only when they become stale. */
+    @Test
+    void shouldNotMissAServerThatReturnedBeforeItsOldRoutesClosed() {
+        MonitoredBroker dead = start("other", seed);
+        try (MonitoredBroker back = start("other", seed)) {
+            awaitRoutes(seed, 2);
+
+            dead.close();
+
+            awaitRoutes(seed, 1);
+            start("marker", seed).close();
+            awaitMissing(seed, "marker");
+            assertThat(hasRoute(back)).isTrue();
+        }
+    }
+
+    private static void awaitRoutes(MonitoredBroker server, int count) {
+        Await.until(
+                count + " routes",
+                () -> server.json("/routez").path("num_routes").asInt() == count);
+    }
+
     @Test
     void shouldForgetADiscoveredServerAfterAnHour() {
         start("other", seed).close();

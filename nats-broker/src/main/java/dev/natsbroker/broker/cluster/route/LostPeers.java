@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.runtime.Timers;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,14 +21,19 @@ final class LostPeers {
         this.timers = timers;
     }
 
-    void lost(ClusterPeer peer, Route last) {
+    /** The routes of a dead machine close only when they are stale, and its server may be among the {@code connected} ones again by then. */
+    void lost(ClusterPeer peer, Route last, List<ClusterPeer> connected) {
         String id = peer.id();
-        byId.put(
-                id,
-                new Lost(
-                        peer.info().serverName(),
-                        addressOf(peer, last),
-                        timers.after(REMEMBERED_NANOS, () -> byId.remove(id))));
+        String name = peer.info().serverName();
+        String address = addressOf(peer, last);
+        // Servers may advertise the same address, so it counts only for one that has no name of its own.
+        boolean isBack = connected.stream()
+                .anyMatch(other -> name.equals(other.info().serverName())
+                        || name.equals(id)
+                                && other.routes().stream().anyMatch(route -> address.equals(addressOf(other, route))));
+        if (!isBack) {
+            byId.put(id, new Lost(name, address, timers.after(REMEMBERED_NANOS, () -> byId.remove(id))));
+        }
     }
 
     /** A restarted server has a new ID, and keeps its name or its address. */

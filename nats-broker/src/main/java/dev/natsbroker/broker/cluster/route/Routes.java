@@ -306,7 +306,7 @@ public final class Routes implements AutoCloseable {
             configurations.left(peer.id());
             agreeOnId(peer.info());
             if (isWanted && !isStopped && !peer.isLeaving()) {
-                lostPeers.lost(peer, route);
+                lostPeers.lost(peer, route, peers.all());
                 lookFor(peer, route);
             }
         } else if (wasInUse && isWanted) {
