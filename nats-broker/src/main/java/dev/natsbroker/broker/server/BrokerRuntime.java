@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.connection.Clients;
+import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.link.LoopBarrier;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -157,7 +158,8 @@ public final class BrokerRuntime {
         SharedPages pages = new SharedPages(MonitoringPages::new);
         JetStreamService jetStream = null;
         if (options.jetStream().enabled()) {
-            jetStream = services.add(JetStreamService.open(server, this::topology, auth::lookUp));
+            jetStream = services.add(
+                    JetStreamService.open(server, this::topology, LinkRoundTrips.of(() -> cluster), auth::lookUp));
             state.show(jetStream);
         }
         if (options.monitor().enabled()) {

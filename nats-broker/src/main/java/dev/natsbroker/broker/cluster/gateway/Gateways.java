@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -344,6 +345,13 @@ public final class Gateways implements AutoCloseable {
         for (InboundGateway gateway : inbound) {
             gateway.connection().loop().run(gateway::introduceAgain);
         }
+    }
+
+    /** Completes after a {@linkplain PeerConnection#roundTrip round trip} on each connection that announces interest. Any thread. */
+    public CompletableFuture<Void> roundTrip() {
+        return CompletableFuture.allOf(inbound.stream()
+                .map(gateway -> gateway.connection().roundTrip())
+                .toArray(CompletableFuture[]::new));
     }
 
     /** The known remote clusters by name, with the addresses of their servers. Any thread. */

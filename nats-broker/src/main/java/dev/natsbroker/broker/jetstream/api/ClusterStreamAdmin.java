@@ -149,6 +149,11 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
         return new Restore(config, restored -> adopt(restored, key), localInfo -> place(key, origin));
     }
 
+    @Override
+    public CompletableFuture<?> awaitGatewayInterest() {
+        return member().awaitGatewayInterest();
+    }
+
     private CompletableFuture<?> adopt(StreamEntry restored, StreamKey key) {
         return member().adopt(restored)
                 .thenCompose(offered -> node.attempts()

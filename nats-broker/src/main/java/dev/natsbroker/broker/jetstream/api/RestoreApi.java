@@ -64,9 +64,10 @@ final class RestoreApi {
                 wanted.state,
                 admitted,
                 () -> admitArchived(request, admitted.config(), restore.consumers(), rights));
-        return CompletableFuture.completedFuture(ApiResponse.of("stream_restore_response")
+        ApiResponse response = ApiResponse.of("stream_restore_response")
                 .member("deliver_subject", receiver.begin())
-                .build());
+                .build();
+        return admin.awaitGatewayInterest().thenApply(known -> response);
     }
 
     private CompletableFuture<Void> admitArchived(

@@ -85,6 +85,11 @@ interface StreamAdmin {
     /** Checks a stream that is about to be restored on this server. */
     Restore admitRestore(JetStreamAccount account, StreamConfig requested);
 
+    /** Completes when the clients of other clusters can reach the subscriptions that this server has now. */
+    default CompletableFuture<?> awaitGatewayInterest() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** The streams of an account, including those whose creation is not durable yet. */
     AccountStreams streams(JetStreamAccount account);
 

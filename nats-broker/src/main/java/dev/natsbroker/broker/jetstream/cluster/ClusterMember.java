@@ -105,6 +105,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         new MoveCalls(cluster, streamOwners, groups, this::reviewStream).start(new MoveDecisions(meta));
         leadership.start(new StepDownDecisions(meta));
         new RequestDrain(cluster).start();
+        new GatewayInterest(cluster).start();
         returns.start();
         requests.start();
         queries.start();
@@ -204,6 +205,11 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Builds stream infos from the catalog, without querying the streams' servers. */
     public ClusterInfos infos() {
         return new ClusterInfos(cluster);
+    }
+
+    /** See {@link GatewayInterest}. */
+    public CompletableFuture<?> awaitGatewayInterest() {
+        return new GatewayInterest(cluster).await();
     }
 
     /** Hands a stream that this server has restored to the cluster for adoption. */

@@ -3,9 +3,11 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointBytes the log bytes after which a replica writes a checkpoint
  * @param fullGroupsOnDisk how many times {@code checkpointBytes} all replicas have together
  * @param topology the current state of routes and gateways
+ * @param links confirms what was sent on routes and gateways
+ * @param heap the budget of the server
  * @param tags the server's tags now
  * @param returnsLeaders whether groups return to their homes, as the options say now
  * @param resolver looks up an account that the cluster uses and this server does not know
@@ -34,6 +38,8 @@ public record ClusterParts(
         long checkpointBytes,
         int fullGroupsOnDisk,
         Supplier<Topology> topology,
+        LinkRoundTrips links,
+        HeapBudget heap,
         Supplier<List<String>> tags,
         BooleanSupplier returnsLeaders,
         Consumer<String> resolver,

@@ -26,6 +26,7 @@ import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
@@ -57,7 +58,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Manages the connections to other servers: routes, gateways and leaf nodes. A standalone server has none until a reload adds a leaf node remote. */
-public final class ClusterService implements RouteEvents, GatewayEvents, ServersView, Service {
+public final class ClusterService implements RouteEvents, GatewayEvents, ServersView, LinkRoundTrips, Service {
     /** In the INFO of routes: the name of a server that has joined the JetStream cluster of its hub, or is about to. */
     private static final String EXTENDS_FIELD = "jvm_extends";
 
@@ -325,9 +326,14 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return routes == null ? Set.of() : routes.servers(withReplicas);
     }
 
-    /** See {@link Routes#roundTrip}. */
+    @Override
     public CompletableFuture<Void> roundTripOnRoutes() {
         return routes == null ? CompletableFuture.completedFuture(null) : routes.roundTrip();
+    }
+
+    @Override
+    public CompletableFuture<Void> roundTripOnGateways() {
+        return gateways == null ? CompletableFuture.completedFuture(null) : gateways.roundTrip();
     }
 
     /** Notifies the other servers that this one is shutting down, so that they send no clients here. */

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.Takeover;
@@ -69,7 +70,8 @@ public final class JetStreamService implements JetStreamView, Service {
     private final boolean converts;
     private final Consumer<String> accountLookup;
 
-    private JetStreamService(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
+    private JetStreamService(
+            ServerContext server, Supplier<Topology> topology, LinkRoundTrips links, Consumer<String> accountLookup)
             throws IOException {
         Environment environment = server.environment();
         BrokerOptions options = server.options();
@@ -95,7 +97,10 @@ public final class JetStreamService implements JetStreamView, Service {
             this.node = replication == null
                     ? null
                     : new ClusterNode(
-                            engine, replication.parts(topology, accountLookup), agreed, MemberTakeover.check(takeover));
+                            engine,
+                            replication.parts(topology, links, accountLookup),
+                            agreed,
+                            MemberTakeover.check(takeover));
         } catch (IOException | RuntimeException e) {
             if (replication != null) {
                 replication.close();
@@ -117,18 +122,20 @@ public final class JetStreamService implements JetStreamView, Service {
      * Recovers what is stored, and serves the accounts unless {@link #takeOver} has to come first.
      *
      * @param topology what is known of the other servers
+     * @param links the connections to them
      * @param accountLookup fetches an account that has streams but is not known here
      * @throws IOException if the store cannot be used
      */
     public static JetStreamService open(
-            ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup) throws IOException {
+            ServerContext server, Supplier<Topology> topology, LinkRoundTrips links, Consumer<String> accountLookup)
+            throws IOException {
         ServerLog log = server.log();
         log.info("Starting JetStream");
         if (server.options().hasJetStreamCluster()) {
             Replication.requireRaftModule();
         }
         long begin = System.nanoTime();
-        JetStreamService service = new JetStreamService(server, topology, accountLookup);
+        JetStreamService service = new JetStreamService(server, topology, links, accountLookup);
         if (!service.converts) {
             service.apply(server.options());
         }

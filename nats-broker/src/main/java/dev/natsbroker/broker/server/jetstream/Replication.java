@@ -8,6 +8,7 @@ import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -86,7 +87,7 @@ final class Replication implements AutoCloseable {
         };
     }
 
-    ClusterParts parts(Supplier<Topology> topology, Consumer<String> accountLookup) {
+    ClusterParts parts(Supplier<Topology> topology, LinkRoundTrips links, Consumer<String> accountLookup) {
         return new ClusterParts(
                 gate,
                 consensus,
@@ -94,6 +95,8 @@ final class Replication implements AutoCloseable {
                 ClusterParts.CHECKPOINT_BYTES,
                 ServerBudget.USUAL_GROUPS,
                 topology,
+                links,
+                broker.accounts().heap(),
                 () -> broker.options().identity().tags(),
                 () -> broker.options().get(JetStreamKeys.RETURN_LEADERS),
                 accountLookup,

@@ -27,6 +27,7 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.PeerGate;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
@@ -203,6 +204,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         world.any(world.checkpointBytes),
                         world.fullGroupsOnDisk,
                         () -> topology(expected),
+                        LinkRoundTrips.of(() -> null),
+                        account.heap(),
                         List::of,
                         () -> world.returnsLeaders,
                         unknown -> {},

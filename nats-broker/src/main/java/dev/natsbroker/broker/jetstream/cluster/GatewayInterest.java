@@ -1,0 +1,41 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.Topology;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Waits until the other clusters know this server's subscriptions. They learn of a subscription on other connections than those that carry
+ * messages to them, and possibly from another server of this cluster, so a response can overtake it. Used on the control lane.
+ */
+record GatewayInterest(ClusterContext cluster) {
+
+    private static final Call<Boolean, Boolean> CONFIRM = new Call<>("gateway-interest", Boolean.class, Boolean.class);
+
+    /** Below the two seconds of the most impatient clients, whose requests must not fail because some other cluster hangs. */
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+    void start() {
+        cluster.answer(
+                CONFIRM, any -> cluster.parts().links().roundTripOnGateways().thenApply(done -> true));
+    }
+
+    /** Never fails: a server of release 0.8.0 rejects the call. */
+    CompletableFuture<?> await() {
+        Topology around = cluster.parts().topology().get();
+        if (around.otherClusters() == Topology.Gateways.NONE) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Boolean> confirmed = cluster.onControl(
+                        cluster.parts().links().roundTripOnRoutes())
+                .thenCompose(routed -> Retries.gather(
+                        true,
+                        cluster.livePeers().online().entrySet().stream()
+                                .filter(each ->
+                                        each.getValue().profile().cluster().equals(around.cluster()))
+                                .map(each -> cluster.ask(each.getKey(), CONFIRM, true))));
+        return CompletableFuture.anyOf(confirmed, cluster.clusterClock().pause(TIMEOUT, cluster.control()));
+    }
+}
