@@ -5,6 +5,7 @@
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       messages, requests and streams on our server, compared with another one
 #   nats-broker-bench/run.sh cluster PEER [ROUNDS]    routes and replicated streams on three servers of each kind
 #   nats-broker-bench/run.sh mqtt PEER [ROUNDS]       MQTT messages and sessions, compared with a nats-server and with Mosquitto
+#   nats-broker-bench/run.sh distance PEER [ROUNDS]   the copy of a stream to a server that is 80 ms away, compared with a nats-server
 #   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
 #   nats-broker-bench/run.sh ceiling                  the time of the threads and locks that all cores share, and the rate that it allows
 #   nats-broker-bench/run.sh cost LAUNCHER [ROUNDS]   the cost of server and starter beside another build; marks what costs over a tenth more
@@ -21,7 +22,7 @@
 #   nats-broker-bench/run.sh kafka [ROUNDS]           a Spring application that writes and reads one log, compared with Apache Kafka
 #   nats-broker-bench/run.sh log-app ADDRESS REPLICAS that application alone, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
-# The first eight need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
+# The first nine need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
 # steady, cost and release also need OpenSSL and its headers. plot needs only Python, and takes --only.
 # kafka and logins need Linux and Python, and take these too. soak needs Linux, Python and a JDK, and takes --help.
 set -euo pipefail
@@ -104,10 +105,10 @@ case ${1:-} in
     build_last_release
     echo "the peer is $version, $launcher"
     run_module cost "$server" "$(newest_java)" "$launcher" "${@:2}" ;;
-  mqtt)
+  mqtt | distance)
     [[ $# -ge 2 ]] || usage
     build_server
-    exec python3 -B "$programs/mqtt.py" "$server" "${@:2}" ;;
+    exec python3 -B "$programs/$1.py" "$server" "${@:2}" ;;
   footprint | ceiling | soak | logins)
     build_server
     exec python3 -B "$programs/$1.py" "$server" "${@:2}" ;;

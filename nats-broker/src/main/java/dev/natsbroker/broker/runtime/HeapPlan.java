@@ -15,6 +15,8 @@ public enum HeapPlan {
     SEGMENT_INDEXES(4, true),
     CACHED_RECEIVERS(8, true),
     READ_CACHES(16, true),
+    /** The pages of streams that are copied from distant servers. Without room, a copy fetches one page at a time. */
+    READ_AHEAD(8, true),
     RESTORES(4, false),
     ATOMIC_BATCHES(8, false),
     API_REQUESTS(16, false),

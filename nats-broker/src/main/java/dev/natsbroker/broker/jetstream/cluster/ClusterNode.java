@@ -20,6 +20,7 @@ import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.PeerReleases;
 import dev.natsbroker.broker.jetstream.peer.PeerVitals;
+import dev.natsbroker.broker.jetstream.peer.ReadAheadMemory;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -473,6 +474,7 @@ public final class ClusterNode {
                 setup.storage().background(),
                 parts.checkpointBytes(),
                 new ReplicaBudgets(parts.fullGroupsOnDisk()),
+                new ReadAheadMemory(parts.heap()),
                 setup.storage().journal().blobs(),
                 setup.log());
         ClusterContext cluster =

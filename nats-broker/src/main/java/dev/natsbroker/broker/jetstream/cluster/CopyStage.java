@@ -8,10 +8,13 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.PageWindow;
+import dev.natsbroker.broker.jetstream.peer.ReadAhead;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.operation.OperationState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -74,7 +77,12 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration REPAIR_POLL = Duration.ofMillis(100);
 
+    /** The pages that have arrived are committed together, because a commit may also take a long round trip. */
+    private static final int COMMIT_BYTES_MAX = 4 << 20;
+
     private final Turns turns;
+    private final PageWindow window;
+    private @Nullable ReadAhead pages;
     private final List<String> newServers;
 
     /** The page of messages that is fetched while the one before it is committed. */
@@ -90,6 +98,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     CopyStage(ClusterContext cluster, Place place, Turns turns, Runnable onEnd) {
         super(cluster, place, Step.QUEUED, Step.ENDED, onEnd);
         this.turns = turns;
+        this.window = new PageWindow(cluster.clusterClock(), MessagePage.BYTES);
         this.incomplete = move.target().servers();
         this.newServers = incomplete.stream()
                 .filter(server -> !stream.assignment().servers().contains(server))
@@ -123,7 +132,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     @Override
     CompletableFuture<Step> retryOrGiveUp(Step step, Throwable cause) {
         failed = step;
-        nextPage = null;
+        dropPages();
         nextGap = 0;
         turns.release(key);
         return next(Step.RETRYING);
@@ -222,15 +231,53 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     }
 
     private CompletableFuture<Step> copyMessages() {
-        CompletableFuture<byte[]> asked = nextPage != null
-                ? nextPage
-                : write(copy -> copy.store().lastSequence() + 1).thenCompose(from -> fetch(MoveCalls.MESSAGES, from));
-        return asked.thenCompose(page -> {
-            long next = MessagePage.nextSequence(page);
-            nextPage = next == 0 ? null : fetch(MoveCalls.MESSAGES, next);
-            return write(copy -> MessagePage.apply(page, copy.store()))
-                    .thenApply(isLast -> isLast ? Step.COPYING_DELETIONS : again(Step.COPYING_MESSAGES));
+        if (pages != null && nextPage != null) {
+            return writeFrom(pages, nextPage);
+        }
+        return write(copy -> copy.store().lastSequence() + 1).thenCompose(from -> {
+            if (hasEnded()) {
+                return Retries.unavailable();
+            }
+            pages = new ReadAhead(new Source(), window, cluster.replicas().readAhead(), from);
+            return writeFrom(pages, pages.next());
         });
+    }
+
+    private CompletableFuture<Step> writeFrom(ReadAhead fetched, CompletableFuture<byte[]> first) {
+        return first.thenCompose(page -> {
+            List<byte[]> arrived = new ArrayList<>(List.of(page));
+            byte[] latest = page;
+            for (long bytes = page.length;
+                    !isLast(latest) && bytes < COMMIT_BYTES_MAX && fetched.isNextReady();
+                    bytes += latest.length) {
+                latest = fetched.next().join();
+                arrived.add(latest);
+            }
+            boolean isComplete = isLast(latest);
+            if (isComplete) {
+                dropPages();
+            } else {
+                nextPage = fetched.next();
+            }
+            return write(copy -> {
+                        arrived.forEach(each -> MessagePage.apply(each, copy.store()));
+                        return isComplete;
+                    })
+                    .thenApply(written -> isComplete ? Step.COPYING_DELETIONS : again(Step.COPYING_MESSAGES));
+        });
+    }
+
+    private static boolean isLast(byte[] page) {
+        return MessagePage.endOf(page) == MessagePage.lastSequenceOf(page);
+    }
+
+    @Override
+    void dropPages() {
+        if (pages != null) {
+            pages.close();
+        }
+        pages = null;
+        nextPage = null;
     }
 
     /** A copy that shares files with the source must not overwrite them. Its move starts again after an erasure. */
@@ -260,7 +307,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     }
 
     private <P> CompletableFuture<P> fetch(Call<MoveCalls.PageRequest, P> call, long from) {
-        return insist(RETRY, () -> askSource(call, new MoveCalls.PageRequest(stage, from)));
+        return insist(RETRY, () -> askSource(call, new MoveCalls.PageRequest(stage, from, 0, 0)));
     }
 
     /** An earlier leader may have ended the move meanwhile: then the stream runs here, and must not be touched. */
@@ -287,6 +334,28 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
             cluster.advisories().publish(key.account(), AssetAction.ofStream(key.name(), AssetAction.Action.MODIFY));
         }
         return next;
+    }
+
+    /** The stream's leader. */
+    private final class Source implements ReadAhead.Source {
+
+        @Override
+        public CompletableFuture<byte[]> ask(ReadAhead.Range range) {
+            var request = new MoveCalls.PageRequest(stage, range.from(), range.to(), range.reservedBytes());
+            return range.reservedBytes() == 0
+                    ? insist(RETRY, () -> askSource(MoveCalls.MESSAGES, request))
+                    : askSource(MoveCalls.MESSAGES, request);
+        }
+
+        @Override
+        public long endOf(byte[] page) {
+            return MessagePage.endOf(page);
+        }
+
+        @Override
+        public long lastAfter(byte[] page) {
+            return MessagePage.lastSequenceOf(page);
+        }
     }
 
     /** Limits how many streams move to this server at a time. A stream keeps its turn from one stage to the next. Owned by the control lane. */

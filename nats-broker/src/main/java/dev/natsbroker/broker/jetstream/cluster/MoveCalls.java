@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.move.GapPage;
 import dev.natsbroker.broker.jetstream.move.LastPage;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.ReadAhead;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +25,12 @@ import java.util.function.Function;
  * @param review starts a stream again if it may run
  */
 record MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
-    /** @param from the sequence that the page begins at */
-    record PageRequest(MoveDecisions.Stage stage, long from) {}
+    /**
+     * @param from the sequence that the page begins at
+     * @param to the last sequence that a page of messages may cover; 0 for any. Release 0.8.0 ignores it
+     * @param reservedBytes see {@link ReadAhead.Range}
+     */
+    record PageRequest(MoveDecisions.Stage stage, long from, long to, int reservedBytes) {}
 
     static final Call<PageRequest, byte[]> MESSAGES = new Call<>("move-messages", PageRequest.class, byte[].class);
     static final Call<PageRequest, GapPage> GAPS = new Call<>("move-gaps", PageRequest.class, GapPage.class);
@@ -75,9 +80,12 @@ record MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups group
     private CompletableFuture<byte[]> readMessages(PageRequest request, ErasureWatch erasures) {
         long target = targetOf(request.stage);
         return read(request.stage, copy -> {
-            erasures.reads(copy.store(), target, request.from);
-            return MessagePage.read(copy.store(), request.from);
-        });
+                    erasures.reads(copy.store(), target, request.from);
+                    return MessagePage.read(copy.store(), request.from, request.to == 0 ? Long.MAX_VALUE : request.to);
+                })
+                .thenCompose(page -> ReadAhead.Range.fits(page, request.reservedBytes)
+                        ? CompletableFuture.completedFuture(page)
+                        : Retries.unavailable());
     }
 
     private CompletableFuture<GapPage> readGaps(PageRequest request, ErasureWatch erasures) {

@@ -64,8 +64,12 @@ abstract class MoveStage<S extends Enum<S> & OperationState<S>> extends ClusterO
 
     @Override
     protected final void cleanUp() {
+        dropPages();
         onEnd.run();
     }
+
+    /** Drops what was fetched and not written. */
+    void dropPages() {}
 
     @Override
     protected final Duration age() {

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.PageWindow;
+import dev.natsbroker.broker.jetstream.peer.ReadAhead;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /** Fetches pages of a store's missing data from other replicas of its group, and serves their requests for pages. Owned by the group's lane. */
 final class RepairPages {
@@ -23,11 +24,12 @@ final class RepairPages {
      * A request for a page of a store.
      *
      * @param position the other replica has to have applied the log up to here
+     * @param reservedBytes see {@link ReadAhead.Range}; release 0.8.0 ignores it
      */
-    record Question(long store, long position, RepairRequest request) {}
+    record Question(long store, long position, RepairRequest request, int reservedBytes) {}
 
-    /** Consecutive pages, and their size on the wire. */
-    record Batch(List<RepairPage> pages, long bytes) {
+    /** Consecutive pages from the beginning of a request, and their size on the wire. */
+    record Batch(RepairRequest request, List<RepairPage> pages, long bytes) {
         RepairPage last() {
             return pages.get(pages.size() - 1);
         }
@@ -41,16 +43,19 @@ final class RepairPages {
     /** A batch becomes a segment file, and is held in memory until then. */
     private static final int BATCH_BYTES = 8 << 20;
 
-    private static final Duration BATCH_TIME = Duration.ofSeconds(2);
+    /** How long a store requests pages before the next one gets its turn. */
+    private static final Duration TURN = Duration.ofSeconds(2);
 
     /** A follower is always a moment behind its leader. */
     private static final Duration LAG_MAX = Duration.ofSeconds(1);
+
+    private static final int FIRST_PAGE_BYTES = 64 << 10;
 
     private final ReplicaContext context;
     private final Executor lane;
     private final Call<Question, byte[]> call;
     private final ServerBudget.Part budget;
-    private final Map<String, PageSize> sizes = new HashMap<>();
+    private final Map<String, PageWindow> windows = new HashMap<>();
     private long heldBytes;
 
     RepairPages(ReplicaContext context, Executor lane, String group) {
@@ -72,16 +77,18 @@ final class RepairPages {
                     byte[] page = store.repair()
                             .answer(question.request, stores.log().position())
                             .toBytes();
-                    return stores.committed().thenApply(committed -> page);
+                    return ReadAhead.Range.fits(page, question.reservedBytes)
+                            ? stores.committed().thenApply(committed -> page)
+                            : Retries.unavailable();
                 });
     }
 
     int bytesMax(String server) {
-        return (int) Math.min(sizeFor(server).bytes(), budget.room(BATCH_BYTES) / STORES_AT_ONCE);
+        return (int) Math.min(windowFor(server).pageBytes(), budget.room(BATCH_BYTES) / STORES_AT_ONCE);
     }
 
-    private PageSize sizeFor(String server) {
-        return sizes.computeIfAbsent(server, any -> new PageSize());
+    private PageWindow windowFor(String server) {
+        return windows.computeIfAbsent(server, any -> new PageWindow(context.clusterClock(), FIRST_PAGE_BYTES));
     }
 
     /** Called when a batch is written or dropped. */
@@ -94,90 +101,89 @@ final class RepairPages {
         budget.hold(heldBytes);
     }
 
-    /** Fails only if the first page cannot be fetched. The batch has to be {@linkplain #release released}. */
-    CompletableFuture<Batch> fetch(String server, Question first) {
-        return fetch(
-                server,
-                first,
-                new Batch(new ArrayList<>(), 0),
-                context.clusterClock().nanoTime());
+    /** Begins to fetch what a request of a store names, from a replica that has applied the log up to {@code position}. */
+    Transfer open(String server, long store, long position, RepairRequest request) {
+        return new Transfer(server, store, position, request);
     }
 
-    private CompletableFuture<Batch> fetch(String server, Question question, Batch before, long begin) {
-        return ask(server, question).thenCompose(answer -> {
-            RepairPage page = RepairPage.read(answer, question.request);
-            before.pages.add(page);
-            Batch batch = new Batch(before.pages, before.bytes + answer.length);
-            changeHeld(answer.length);
-            if (question.request.part() != RepairPart.MESSAGES
-                    || page.end() == question.request.to()
-                    || batch.bytes >= BATCH_BYTES
-                    || heldBytes >= budget.room(BATCH_BYTES)
-                    || context.clusterClock().hasPassed(BATCH_TIME, begin)) {
-                return CompletableFuture.completedFuture(batch);
-            }
-            RepairRequest rest = question.request.after(page, bytesMax(server));
-            return fetch(server, new Question(question.store, question.position, rest), batch, begin)
-                    .exceptionally(failure -> batch);
-        });
-    }
+    /** The pages that a store fetches in one turn. It has to be {@linkplain #close closed}. */
+    final class Transfer implements ReadAhead.Source {
 
-    private CompletableFuture<byte[]> ask(String server, Question question) {
-        PageSize size = sizeFor(server);
-        long begin = context.clusterClock().nanoTime();
-        return context.calls().ask(server, call, question, lane, size.timeout()).whenComplete((answer, failure) -> {
-            long nanos = context.clusterClock().nanoTime() - begin;
-            if (failure == null) {
-                size.answered(answer.length, nanos);
-            } else {
-                size.failed(nanos);
-            }
-        });
-    }
+        private final String server;
+        private final long store;
+        private final long position;
+        private final ReadAhead pages;
+        private final long begin = context.clusterClock().nanoTime();
+        private RepairRequest rest;
 
-    /**
-     * Adapts the size of the pages requested from one server. Pages share the link with heartbeats, logs and client messages, which queue behind
-     * them, so pages grow only while their latency stays close to the fastest response so far. Owned by the group's lane.
-     */
-    private static final class PageSize {
-        private static final int BYTES_MIN = 32 << 10;
-        private static final int BYTES_MAX = 1 << 20;
-        private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
-        private static final Duration TIMEOUT_MIN = Duration.ofSeconds(3);
-
-        /** A page has one message at least, however large that is. */
-        private static final Duration TIMEOUT_MAX = Duration.ofSeconds(96);
-
-        private int bytes = 2 * BYTES_MIN;
-        private long quickestNanos = Long.MAX_VALUE;
-        private Duration timeout = TIMEOUT_MIN;
-
-        int bytes() {
-            return bytes;
-        }
-
-        Duration timeout() {
-            return timeout;
-        }
-
-        void answered(int length, long nanos) {
-            quickestNanos = Math.min(quickestNanos, nanos);
-            long delay = nanos - quickestNanos;
-            if (delay > DELAY_NANOS_MAX) {
-                bytes = Math.max(BYTES_MIN, bytes / 2);
-            } else if (delay < DELAY_NANOS_MAX / 2 && length >= bytes) {
-                bytes = Math.min(BYTES_MAX, bytes * 2);
-            }
-            if (length >= bytes && nanos < timeout.toNanos() / 8 && timeout.compareTo(TIMEOUT_MIN) > 0) {
-                timeout = timeout.dividedBy(2);
+        private Transfer(String server, long store, long position, RepairRequest request) {
+            this.server = server;
+            this.store = store;
+            this.position = position;
+            this.rest = request;
+            this.pages = new ReadAhead(this, windowFor(server), context.readAhead(), request.from());
+            if (request.part() != RepairPart.MESSAGES) {
+                pages.stopAskingAhead();
             }
         }
 
-        void failed(long nanos) {
-            if (nanos >= timeout.toNanos()) {
-                bytes = BYTES_MIN;
-                timeout = timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout.multipliedBy(2) : timeout;
-            }
+        /** Fails only if the first page cannot be fetched. The batch has to be {@linkplain #release released}. */
+        CompletableFuture<Batch> nextBatch() {
+            return fetch(new Batch(rest, new ArrayList<>(), 0));
+        }
+
+        /** Whether pages of another batch were requested. Those of a distant server travel while a batch is written. */
+        boolean hasNextBatch() {
+            return pages.isNextRequested();
+        }
+
+        void close() {
+            pages.close();
+        }
+
+        private CompletableFuture<Batch> fetch(Batch before) {
+            return pages.next().thenCompose(answer -> {
+                RepairPage page = RepairPage.read(answer, rest);
+                before.pages.add(page);
+                Batch batch = new Batch(before.request, before.pages, before.bytes + answer.length);
+                changeHeld(answer.length);
+                rest = rest.after(page);
+                boolean isTurnOver = context.clusterClock().hasPassed(TURN, begin);
+                if (isTurnOver) {
+                    pages.stopAskingAhead();
+                }
+                if (rest.part() != RepairPart.MESSAGES
+                        || page.end() == rest.to()
+                        || batch.bytes >= BATCH_BYTES
+                        || heldBytes >= budget.room(BATCH_BYTES)
+                        || isTurnOver && !pages.isNextRequested()) {
+                    return CompletableFuture.completedFuture(batch);
+                }
+                return fetch(batch).exceptionally(failure -> {
+                    close();
+                    return batch;
+                });
+            });
+        }
+
+        @Override
+        public CompletableFuture<byte[]> ask(ReadAhead.Range range) {
+            int bytesMax = (int) Math.min(range.bytesMax(), budget.room(BATCH_BYTES) / STORES_AT_ONCE);
+            RepairRequest request =
+                    new RepairRequest(rest.part(), range.from(), Math.min(range.to(), rest.to()), bytesMax);
+            Question question = new Question(store, position, request, range.reservedBytes());
+            return context.calls()
+                    .ask(server, call, question, lane, windowFor(server).timeout());
+        }
+
+        @Override
+        public long endOf(byte[] page) {
+            return RepairPage.endOf(page);
+        }
+
+        @Override
+        public long lastAfter(byte[] page) {
+            return rest.to();
         }
     }
 }

@@ -211,15 +211,24 @@ final class Repairs {
             awaitSpace(turn.round); // the remaining space is reserved for the logs
             return CompletableFuture.completedFuture(null);
         }
-        return pages.fetch(server, new RepairPages.Question(turn.member.number(), stores.position(), request))
-                .thenCompose(batch -> attempts.repeat(LAG_MAX, () -> tryToTake(turn, request, batch))
+        RepairPages.Transfer transfer = pages.open(server, turn.member.number(), stores.position(), request);
+        return takeAll(turn, transfer).whenComplete((done, failure) -> transfer.close());
+    }
+
+    private CompletableFuture<Void> takeAll(Turn turn, RepairPages.Transfer transfer) {
+        return transfer.nextBatch()
+                .thenCompose(batch -> attempts.repeat(LAG_MAX, () -> tryToTake(turn, batch))
                         .thenCompose(taking -> taking)
-                        .whenComplete((done, failure) -> pages.release(batch)));
+                        .whenComplete((done, failure) -> pages.release(batch)))
+                .thenCompose(taken -> transfer.hasNextBatch()
+                                && !isGone(turn.member)
+                                && !stores.log().isFull()
+                        ? takeAll(turn, transfer)
+                        : CompletableFuture.completedFuture(null));
     }
 
     /** Fails until the store has all that the pages know of, and no checkpoint runs. */
-    private CompletableFuture<CompletableFuture<Void>> tryToTake(
-            Turn turn, RepairRequest request, RepairPages.Batch batch) {
+    private CompletableFuture<CompletableFuture<Void>> tryToTake(Turn turn, RepairPages.Batch batch) {
         if (isGone(turn.member)) {
             return CompletableFuture.completedFuture(CompletableFuture.completedFuture(null));
         }
@@ -229,10 +238,11 @@ final class Repairs {
         if (!stores.hasApplied(batch.last().position()) || isCheckpointDue || replica.checkpointIfDue()) {
             return Retries.unavailable();
         }
-        return CompletableFuture.completedFuture(Retries.guarded(() -> take(turn, request, batch)));
+        return CompletableFuture.completedFuture(Retries.guarded(() -> take(turn, batch)));
     }
 
-    private CompletableFuture<Void> take(Turn turn, RepairRequest request, RepairPages.Batch batch) {
+    private CompletableFuture<Void> take(Turn turn, RepairPages.Batch batch) {
+        RepairRequest request = batch.request();
         StoreRepair.Work work = turn.member.store().repair().begin(request, batch.pages());
         CompletableFuture<Void> written = request.part() == RepairPart.MESSAGES
                 ? context.write(lane, work::write)

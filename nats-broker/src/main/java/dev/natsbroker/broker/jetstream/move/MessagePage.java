@@ -19,7 +19,9 @@ import java.util.Arrays;
  */
 public final class MessagePage {
 
-    private static final int BYTES = 512 << 10;
+    /** A page ends after the message that reaches this size. */
+    public static final int BYTES = 512 << 10;
+
     private static final int IDS_MAX = 8 << 10;
     private static final int FIELDS_BYTES = 64;
     private static final int TAIL_BYTES = 3 * Long.BYTES;
@@ -28,15 +30,16 @@ public final class MessagePage {
 
     private MessagePage() {}
 
-    /** The page that begins at a sequence. */
-    public static byte[] read(StreamStore store, long from) {
-        return store.query(() -> encode(store, from));
+    /** The page that begins at {@code from}, and ends at {@code to} or earlier. */
+    public static byte[] read(StreamStore store, long from, long to) {
+        return store.query(() -> encode(store, from, to));
     }
 
-    private static byte[] encode(StreamStore store, long from) {
+    private static byte[] encode(StreamStore store, long from, long to) {
         long beyondIds = store.ids().forEach(from, IDS_MAX, (sequence, date, id, offset, length) -> {});
         MessagePage messages = new MessagePage();
-        long end = messages.addMessages(store, from, beyondIds == 0 ? store.lastSequence() : beyondIds - 1);
+        long end =
+                messages.addMessages(store, from, Math.min(to, beyondIds == 0 ? store.lastSequence() : beyondIds - 1));
         MessagePage all = new MessagePage();
         store.ids().forEach(from, IDS_MAX, (sequence, date, id, offset, length) -> {
             if (sequence <= end) {
@@ -81,22 +84,24 @@ public final class MessagePage {
         return page;
     }
 
-    /** Where the page after this one begins; 0 if this one reaches the end of its store. */
-    public static long nextSequence(byte[] bytes) {
-        ByteBuffer tail = ByteBuffer.wrap(bytes).position(bytes.length - TAIL_BYTES);
-        long end = tail.getLong();
-        return end == tail.getLong() ? 0 : end + 1;
+    /** The last sequence that a page covers. */
+    public static long endOf(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong(bytes.length - TAIL_BYTES);
     }
 
-    /** Appends a page that begins after the store's last sequence; returns whether it has reached the end of the other store. */
-    public static boolean apply(byte[] bytes, StreamStore store) {
+    /** The last sequence of the store from which a page was read. */
+    public static long lastSequenceOf(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong(bytes.length - TAIL_BYTES + Long.BYTES);
+    }
+
+    /** Appends a page that begins after the store's last sequence. */
+    public static void apply(byte[] bytes, StreamStore store) {
         ByteBuffer page = ByteBuffer.wrap(bytes);
         applyIds(page, store);
         applyMessages(page, store);
         long end = page.getLong();
         boolean isLast = end == page.getLong();
         store.skipTo(end, isLast ? page.getLong() : 0);
-        return isLast;
     }
 
     private static void applyIds(ByteBuffer page, StreamStore store) {

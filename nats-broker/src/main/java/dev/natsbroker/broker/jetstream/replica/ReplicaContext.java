@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.blob.BlobOptions;
 import dev.natsbroker.broker.jetstream.peer.Calls;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.ReadAheadMemory;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executor;
  * @param background runs blocking disk I/O
  * @param checkpointBytes the log bytes after which a checkpoint is written
  * @param budgets what limits the replicas together
+ * @param readAhead the memory for pages that are fetched from distant servers
  * @param blobOptions which records of a log go to blob files
  * @param log the operational log
  */
@@ -43,6 +45,7 @@ public record ReplicaContext(
         Executor background,
         long checkpointBytes,
         ReplicaBudgets budgets,
+        ReadAheadMemory readAhead,
         BlobOptions blobOptions,
         ServerLog log) {
     /** Blocking disk I/O with a result. */

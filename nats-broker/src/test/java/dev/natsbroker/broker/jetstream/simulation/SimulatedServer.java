@@ -493,7 +493,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         || losesRepairs && new String(message, StandardCharsets.ISO_8859_1).contains("repair-page"));
         if (other != null && world.carries(this, other) && !isLost) {
             world.at(
-                    arrivals.merge(server, world.soon(3), Math::max),
+                    arrivals.merge(server, world.soon(3) + (isCall ? world.callDelay.toNanos() : 0), Math::max),
                     () -> other.receivers
                             .getOrDefault(topic, (from, lost) -> {})
                             .receive(name, message));

@@ -80,6 +80,9 @@ final class World implements ClusterClock {
     /** The least time that the commit of a block takes. */
     Duration commitDelay = Duration.ZERO;
 
+    /** Added to the time that a call or its response travels. */
+    Duration callDelay = Duration.ZERO;
+
     /** What the log of a leader reports. */
     Duration roundTripBeyondLease = Duration.ZERO;
 

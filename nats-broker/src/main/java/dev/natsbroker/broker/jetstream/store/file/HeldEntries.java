@@ -75,9 +75,13 @@ final class HeldEntries {
 
     /** Passes on the entries after {@code position}, and stops holding. Messages retain only their subject and headers. */
     void release(long position, GroupReplay.Target target) {
-        List<Entry> entries = List.copyOf(held);
+        repeat(position, target);
         await(null);
-        for (Entry entry : entries) {
+    }
+
+    /** Like {@link #release}, but keeps holding. */
+    void repeat(long position, GroupReplay.Target target) {
+        for (Entry entry : List.copyOf(held)) {
             if (entry.position > position) {
                 target.entry(entry.type, entry.bytes, 0, entry.bytes.length, entry.position);
             }

@@ -53,6 +53,11 @@ public final class RepairPage {
         return end;
     }
 
+    /** {@link #end} of a serialized page. */
+    public static long endOf(byte[] answer) {
+        return Bytes.getLong(answer, Long.BYTES);
+    }
+
     /** Serializes the page for {@link #read}. */
     public byte[] toBytes() {
         List<byte[]> sets = List.of(deleted.encode(), unknown.encode(), lost.encode());

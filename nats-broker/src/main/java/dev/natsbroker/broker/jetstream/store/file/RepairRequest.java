@@ -12,7 +12,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
  */
 public record RepairRequest(RepairPart part, long from, long to, int bytesMax) {
     /** The request for the rest of the range after a page. */
-    public RepairRequest after(RepairPage page, int nextBytesMax) {
-        return new RepairRequest(part, page.end() + 1, to, nextBytesMax);
+    public RepairRequest after(RepairPage page) {
+        return new RepairRequest(part, page.end() + 1, to, bytesMax);
     }
 }

@@ -90,7 +90,7 @@ public final class StoreRepair {
         return null;
     }
 
-    /** Cancels the last request, which gets no response. */
+    /** Ends the last request, which gets no further response. */
     public void cancel() {
         held.await(null);
     }
@@ -111,7 +111,8 @@ public final class StoreRepair {
             @Override
             public void done() {
                 messages.capture().forget(messageRepair.install(batch, request.from(), pages));
-                held.release(
+                // Further pages of the request may be on their way, so the entries stay held until it is canceled.
+                held.repeat(
                         0,
                         (type, bytes, offset, length, position) ->
                                 messages.changes().replay(type, bytes, offset, length, false));
