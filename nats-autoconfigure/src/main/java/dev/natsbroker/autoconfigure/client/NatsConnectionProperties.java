@@ -253,7 +253,7 @@ public class NatsConnectionProperties {
 
     /** TLS settings of a connection. */
     public static class Ssl {
-        /** Whether to use TLS regardless of the URL scheme. Implied by a bundle. */
+        /** Whether to use TLS with nats:// URLs too. Implied by a bundle. */
         private boolean enabled = false;
 
         /** Name of the SSL bundle to use. */
