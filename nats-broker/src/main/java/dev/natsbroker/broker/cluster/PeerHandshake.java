@@ -2,14 +2,13 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.SubjectRules;
-import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonTrees;
 import dev.natsbroker.broker.message.QueueRetry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -45,13 +44,9 @@ public final class PeerHandshake {
 
     /** Parses the JSON; returns null if it is not an object. */
     public static @Nullable PeerHandshake read(byte[] bytes, int offset, int length) {
-        try {
-            JsonNode tree = GoJson.tree(
-                    new String(bytes, offset, length, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
-            return tree instanceof ObjectNode object ? new PeerHandshake(object) : null;
-        } catch (JacksonException e) {
-            return null;
-        }
+        ObjectNode object = JsonTrees.readObject(
+                new String(bytes, offset, length, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
+        return object == null ? null : new PeerHandshake(object);
     }
 
     /** The value of a string field; empty if it is absent. */
@@ -202,7 +197,7 @@ public final class PeerHandshake {
 
     /** The JSON on one line. */
     public String json() {
-        return GoJson.compactText(fields);
+        return JsonTrees.text(fields);
     }
 
     @Override

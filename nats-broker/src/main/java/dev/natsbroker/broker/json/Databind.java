@@ -2,14 +2,8 @@ package dev.natsbroker.broker.json;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.SerializableString;
-import tools.jackson.core.io.CharacterEscapes;
-import tools.jackson.core.io.SerializedString;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
@@ -26,10 +20,7 @@ import tools.jackson.databind.module.SimpleModule;
  */
 final class Databind {
 
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .characterEscapes(new HtmlSafeEscapes())
-                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-                    .build())
+    private static final JsonMapper MAPPER = JsonMapper.builder(JsonTrees.FACTORY)
             .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY, MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -61,35 +52,6 @@ final class Databind {
         @Override
         public void serialize(Object value, JsonGenerator json, SerializationContext context) {
             json.writeRawValue(new String(JsonEncoder.encode(value, Dialect.GO), StandardCharsets.UTF_8));
-        }
-    }
-
-    /** Escapes characters that are markup in HTML or JavaScript, in addition to those that JSON requires. */
-    private static final class HtmlSafeEscapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-        private static final char LINE_SEPARATOR = '\u2028';
-        private static final char PARAGRAPH_SEPARATOR = '\u2029';
-
-        private final int[] ascii = standardAsciiEscapesForJSON();
-
-        HtmlSafeEscapes() {
-            for (char markup : new char[] {'<', '>', '&'}) {
-                ascii[markup] = ESCAPE_STANDARD;
-            }
-        }
-
-        @Override
-        public int[] getEscapeCodesForAscii() {
-            return ascii.clone();
-        }
-
-        @Override
-        public @Nullable SerializableString getEscapeSequence(int character) {
-            return switch (character) {
-                case LINE_SEPARATOR -> new SerializedString("\\u2028");
-                case PARAGRAPH_SEPARATOR -> new SerializedString("\\u2029");
-                default -> null;
-            };
         }
     }
 }
