@@ -44,7 +44,21 @@ public abstract class PeerSession implements PeerOperations {
     public void handshakeTimedOut() {
         ProtocolError error = ProtocolError.AUTHENTICATION_TIMEOUT;
         RefusalCause cause = connectRequired() && !isDecoding() ? RefusalCause.LOGIN_UNDECIDED : error.cause();
-        connection.fail(error.text(), CloseReason.AUTHENTICATION_TIMEOUT, cause.of(error.text()));
+        String detail = connectRequired() ? "" : ": the other server has not answered in time; no login was rejected";
+        connection.fail(error.text(), CloseReason.AUTHENTICATION_TIMEOUT, cause.of(error.text() + detail));
+    }
+
+    /** A server sends such an error when it has waited too long. It has not tried to log in, so no login has failed. */
+    @Override
+    public final void onHandshakeAbandoned() {
+        CloseReason reason = CloseReason.STALE_CONNECTION;
+        connection.fail(
+                ProtocolError.AUTHORIZATION_VIOLATION.text(), // what nats-server answers
+                reason,
+                reason.cause()
+                        .of(
+                                "The other server gave up the handshake before it logged in: its log says why. If it timed out,"
+                                        + " check the load of both servers and the network between them"));
     }
 
     /** Suspends decoding of the remote server's input while a decision is pending. */

@@ -20,6 +20,10 @@ public final class PeerDecoder extends OperationDecoder<PeerOperations> {
     @Override
     int decodeOperation(PeerOperations peer, byte[] bytes, int at, int to) {
         int first = bytes[at] | 0x20;
+        if (peer.connectRequired() && bytes[at] == '-') {
+            peer.onHandshakeAbandoned();
+            return STOP;
+        }
         if (peer.connectRequired() && first != 'c' && !(first == 'i' && peer.allowsInfoFirst())) {
             return violation(peer, ProtocolError.AUTHORIZATION_VIOLATION);
         }

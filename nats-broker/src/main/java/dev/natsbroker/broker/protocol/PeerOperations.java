@@ -16,6 +16,11 @@ public interface PeerOperations extends ConnectionOperations {
     /** Whether only CONNECT is allowed now. */
     boolean connectRequired();
 
+    /** The other server has sent an error instead of its CONNECT. */
+    default void onHandshakeAbandoned() {
+        onViolation(ProtocolError.AUTHORIZATION_VIOLATION);
+    }
+
     /** Whether INFO is allowed although CONNECT is required, to negotiate compression. */
     default boolean allowsInfoFirst() {
         return false;
