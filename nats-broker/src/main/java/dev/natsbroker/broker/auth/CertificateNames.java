@@ -1,12 +1,15 @@
 package dev.natsbroker.broker.auth;
 
+import io.netty.util.NetUtil;
 import java.net.URI;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ public final class CertificateNames {
     private static final int EMAIL = 1;
     private static final int DNS = 2;
     private static final int URI = 6;
+    private static final int IP_ADDRESS = 7;
 
     private final List<String> alternativeNames = new ArrayList<>();
     private final @Nullable DistinguishedName subject;
@@ -69,6 +73,20 @@ public final class CertificateNames {
         String wildcard = dot < 0 ? host : "*" + host.substring(dot);
         return namesOfType(certificate, DNS).stream()
                 .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
+    }
+
+    /** Whether the certificate has {@code host} among its IP addresses; false for a name. */
+    public static boolean isForAddress(X509Certificate certificate, String host) {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        return address != null
+                && namesOfType(certificate, IP_ADDRESS).stream()
+                        .anyMatch(each -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(each)));
+    }
+
+    /** The host names and IP addresses that the certificate is for. */
+    public static List<String> hostsOf(X509Certificate certificate) {
+        return Stream.concat(namesOfType(certificate, DNS).stream(), namesOfType(certificate, IP_ADDRESS).stream())
+                .toList();
     }
 
     List<String> alternativeNames() {

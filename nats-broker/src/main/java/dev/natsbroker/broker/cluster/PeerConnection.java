@@ -23,6 +23,9 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.text.Hosts;
+import dev.natsbroker.broker.text.UrlAuthority;
+import dev.natsbroker.broker.transport.ExpectedServer;
 import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.vitals.LinkLosses;
 import dev.natsbroker.broker.websocket.FramePeer;
@@ -164,13 +167,9 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         abortHandshake("TLS " + kind.toLowerCase(Locale.ROOT) + " handshake error: " + problem, probe);
     }
 
-    /**
-     * Starts the TLS handshake of an outbound connection; {@link PeerSession#secured} is called when it completes.
-     *
-     * @param name the host name or address that the remote certificate must contain
-     */
-    public void startTls(TlsDialer dialer, String name, int port) {
-        dialer.connect(link.context().channel(), name, port, false, this);
+    /** Starts the TLS handshake of an outbound connection; {@link PeerSession#secured} is called when it completes. */
+    public void startTls(TlsDialer dialer, ExpectedServer server, int port) {
+        dialer.connect(link.context().channel(), server, port, false, this);
     }
 
     /** Upgrades an outbound connection to a WebSocket at {@code uri}; the session reads the payload of its frames. */
@@ -363,7 +362,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     protected Refusal attribute(Refusal refusal) {
         String name = shownName;
-        return refusal.by(kind + ' ' + (name.isEmpty() ? "" : name + " at ") + address.getHostString());
+        return refusal.by(kind + ' ' + (name.isEmpty() ? "" : name + " at ") + Hosts.text(address));
     }
 
     @Override
@@ -427,7 +426,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public String label() {
         String name = shownName;
-        return address.getHostString() + ":" + address.getPort() + " - "
+        return UrlAuthority.join(Hosts.text(address), address.getPort()) + " - "
                 + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - "
                 + (name.isEmpty() ? "" : name + " - ");
     }
@@ -468,7 +467,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
                 id,
                 peer.serverId(),
                 peer.serverName(),
-                address.getAddress().getHostAddress(),
+                Hosts.text(address.getAddress()),
                 address.getPort(),
                 start.dateAt(now),
                 host.clock().now().minusNanos(Math.max(0, host.clock().nanoTime() - lastReadNanos)),

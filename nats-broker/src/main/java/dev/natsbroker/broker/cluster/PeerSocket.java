@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.transport.ExpectedServer;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.PeerTls;
 import dev.natsbroker.broker.transport.SocketListener;
@@ -56,19 +57,15 @@ public final class PeerSocket {
         }
     }
 
-    /**
-     * Starts an outbound connection, with the TLS handshake if TLS is configured.
-     *
-     * @param host the host name or address that the remote certificate must contain
-     */
-    public void connect(PeerConnection connection, @Nullable PeerTls tls, String host, int port) {
+    /** Starts an outbound connection, with the TLS handshake if TLS is configured. */
+    public void connect(PeerConnection connection, @Nullable PeerTls tls, ExpectedServer server, int port) {
         connection.speaksProtocol();
         attach(connection);
         if (tls == null) {
             openPlain(connection);
         } else {
             connection.openBeforeTls(false);
-            tls.connect(channel, host, port, connection);
+            tls.connect(channel, server, port, connection);
         }
     }
 

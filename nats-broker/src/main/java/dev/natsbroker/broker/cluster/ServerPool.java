@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.config.ServerUrl;
+import dev.natsbroker.broker.transport.ExpectedServer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,9 +39,9 @@ public abstract class ServerPool implements Dialer.Target {
         return current;
     }
 
-    /** The configured servers. Any thread. */
-    protected final List<ServerUrl> configured() {
-        return configured;
+    /** What the certificate of {@link #url} must contain. Any thread. */
+    public final ExpectedServer expected() {
+        return ExpectedServer.at(current.host(), configured);
     }
 
     /** The configured servers, then the discovered ones. Any thread. */

@@ -2,11 +2,13 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -97,17 +99,23 @@ final class ConsoleCheck {
 
     private static void requireEncrypted(String key, String text) {
         URI url = requireUrl(key, text);
-        if (!url.getScheme().equals("https") && !LOOPBACK.contains(url.getHost())) {
+        if (url.getRawAuthority().contains("_")) {
+            throw new ConfigException("console " + key + " " + GoFormat.quote(text)
+                    + " has an underscore in its host, which a content security policy cannot allow: use another name");
+        }
+        if (!url.getScheme().equals("https")
+                && !LOOPBACK.contains(String.valueOf(url.getHost()).toLowerCase(Locale.ROOT))) {
             throw new ConfigException("console " + key + " " + GoFormat.quote(text)
                     + " would send tokens in plaintext: use https, or http on localhost");
         }
     }
 
-    /** A URI has a host only if that is well-formed, so nothing else can get into the content security policy. */
+    /** A URL has a host only if that is well-formed, so nothing else can get into the content security policy. */
     private static URI requireUrl(String key, String text) {
         try {
             URI url = new URI(text);
-            if (url.getHost() == null || url.getRawUserInfo() != null || !text.matches("https?://.*")) {
+            UrlAuthority server = UrlAuthority.of(url);
+            if (server == null || server.userInfo() != null || !text.matches("https?://.*")) {
                 throw invalidUrl(key, text);
             }
             return url;

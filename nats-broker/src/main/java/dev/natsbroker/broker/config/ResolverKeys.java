@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionType;
 import dev.natsbroker.broker.config.option.OptionValues;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -71,7 +72,8 @@ final class ResolverKeys {
     private static URI url(ConfigEntry entry, String text) {
         try {
             URI url = new URI(text);
-            if (url.getHost() != null && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+            if (UrlAuthority.of(url) != null
+                    && ("http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme()))) {
                 return url;
             }
         } catch (URISyntaxException e) {

@@ -6,8 +6,8 @@ import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
+import dev.natsbroker.broker.transport.HttpFetcher;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,7 +57,7 @@ public final class AccountResolver {
      * @param http has the TLS settings
      * @param timeout the timeout for one account
      */
-    public static AccountResolver atUrl(URI url, HttpClient.Builder http, Duration timeout, ServerLog log) {
+    public static AccountResolver atUrl(URI url, HttpFetcher http, Duration timeout, ServerLog log) {
         return new AccountResolver(new AccountUrl(url, http, timeout), null, log);
     }
 
@@ -83,7 +83,7 @@ public final class AccountResolver {
      * @return the action that fetches from there from then on
      * @throws IllegalArgumentException if it does not respond
      */
-    public Runnable prepareUrl(URI url, HttpClient.Builder http, Duration timeout) {
+    public Runnable prepareUrl(URI url, HttpFetcher http, Duration timeout) {
         AccountSource next = new AccountUrl(url, http, timeout);
         try {
             next.open(null).join();

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.log;
 
+import dev.natsbroker.broker.text.UrlAuthority;
 import dev.natsbroker.broker.text.UrlSecrets;
 import java.io.IOException;
 import java.net.URI;
@@ -34,13 +35,14 @@ public record SyslogAddress(String network, String host, int port) {
         if (network.equals("unix")) {
             return new SyslogAddress(network, uri.getPath(), 0);
         }
-        if (uri.getHost() == null || uri.getPort() < 0) {
+        UrlAuthority server = UrlAuthority.of(uri);
+        if (server == null || server.port() < 0) {
             String authority = String.valueOf(uri.getAuthority());
             String address = authority.substring(authority.lastIndexOf('@') + 1);
             throw new IOException("error connecting to syslog: \"dial " + network + ": address " + address
                     + ": missing port in address\"");
         }
-        return new SyslogAddress(network, uri.getHost(), uri.getPort());
+        return new SyslogAddress(network, server.host(), server.port());
     }
 
     private static String invalid(String text) {
@@ -50,6 +52,6 @@ public record SyslogAddress(String network, String host, int port) {
 
     @Override
     public String toString() {
-        return network.equals("unix") ? network + " " + host : network + " " + host + ":" + port;
+        return network.equals("unix") ? network + " " + host : network + " " + UrlAuthority.join(host, port);
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.log;
 
+import dev.natsbroker.broker.text.Hosts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +14,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Opens the kinds of syslog connections that the JDK supports. */
 final class SyslogConnections {
@@ -26,17 +28,19 @@ final class SyslogConnections {
     static SyslogSocket open(SyslogAddress address) throws IOException {
         return switch (address.network()) {
             case "unix" -> unixStream(Path.of(address.host()));
-            case "udp" -> udp(resolve(address));
+            case "udp" -> udp(resolve(address).get(0));
             default -> tcp(resolve(address));
         };
     }
 
-    private static InetSocketAddress resolve(SyslogAddress address) throws UnknownHostException {
-        InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
-        if (resolved.isUnresolved()) {
+    private static List<InetSocketAddress> resolve(SyslogAddress address) throws UnknownHostException {
+        try {
+            return Hosts.resolve(address.host()).stream()
+                    .map(each -> new InetSocketAddress(each, address.port()))
+                    .toList();
+        } catch (UnknownHostException e) {
             throw new UnknownHostException("lookup " + address.host() + ": no such host");
         }
-        return resolved;
     }
 
     private static SyslogSocket udp(InetSocketAddress address) throws SocketException {
@@ -45,10 +49,24 @@ final class SyslogConnections {
         return new Datagrams(socket);
     }
 
-    private static SyslogSocket tcp(InetSocketAddress address) throws IOException {
+    /** Connects to the first address that accepts. They share the timeout. */
+    private static SyslogSocket tcp(List<InetSocketAddress> addresses) throws IOException {
+        int millis = Math.max(1, CONNECT_MILLIS / addresses.size());
+        for (int i = 0; ; i++) {
+            try {
+                return tcp(addresses.get(i), millis);
+            } catch (IOException e) {
+                if (i == addresses.size() - 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static SyslogSocket tcp(InetSocketAddress address, int timeoutMillis) throws IOException {
         Socket socket = new Socket();
         try {
-            socket.connect(address, CONNECT_MILLIS);
+            socket.connect(address, timeoutMillis);
             return new Stream(socket, socket.getOutputStream());
         } catch (IOException e) {
             socket.close();

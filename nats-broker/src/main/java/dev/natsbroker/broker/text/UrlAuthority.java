@@ -48,8 +48,13 @@ public record UrlAuthority(@Nullable String userInfo, String host, int port) {
         return bracketed(host) + ":" + port;
     }
 
+    /** Completes {@code host[:port]}. */
+    public static String withDefaultPort(String address, int port) {
+        return address.lastIndexOf(':') > address.lastIndexOf(']') ? address : address + ":" + port;
+    }
+
     /** The host as it stands in a URL: an IPv6 address in brackets. */
-    public static String bracketed(String host) {
+    private static String bracketed(String host) {
         return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 

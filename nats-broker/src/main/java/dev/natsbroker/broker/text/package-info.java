@@ -1,4 +1,4 @@
-/** Go's notations as used in NATS logs, monitoring pages and errors: quoted strings, durations and addresses. Also text from the operating system. */
+/** Go's notations as used in NATS logs, monitoring pages and errors: quoted strings, durations and addresses. Also text and host names from the operating system. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.text;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
@@ -13,19 +14,20 @@ public final class BindFailedException extends RuntimeException {
     }
 
     public static BindFailedException of(String host, int port, Throwable failure) {
-        String address = host + ":" + port;
+        String address = UrlAuthority.join(host, port);
         return new BindFailedException(
                 "Error listening on port: " + address + ", \"" + reason(address, failure) + "\"", failure);
     }
 
     /** @param what the beginning of the message, which names the port */
     public static BindFailedException of(String what, String host, int port, Throwable failure) {
-        return new BindFailedException(what + ": " + reason(host + ":" + port, failure), failure);
+        return new BindFailedException(what + ": " + reason(UrlAuthority.join(host, port), failure), failure);
     }
 
     /** The monitoring port could not be opened. */
     public static BindFailedException ofMonitoring(String host, int port, Throwable failure) {
-        return ofMonitoring("can't listen to the monitor port: " + reason(host + ":" + port, failure), failure);
+        return ofMonitoring(
+                "can't listen to the monitor port: " + reason(UrlAuthority.join(host, port), failure), failure);
     }
 
     /** Monitoring could not start for another reason. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.auth.CertificateNames;
 import dev.natsbroker.broker.text.GoQuote;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -40,6 +41,15 @@ final class CertificateProblems {
                 ? "x509: certificate signed by unknown authority"
                 : rejection.getMessage();
         return Objects.requireNonNullElse(ofExpiry(chain, now), naming(chain.get(0), FAILED + reason));
+    }
+
+    /** Says that a certificate is not for {@code expected}. */
+    static String ofOtherHost(X509Certificate certificate, String expected) {
+        List<String> hosts = CertificateNames.hostsOf(certificate);
+        String valid = hosts.isEmpty()
+                ? "is not valid for any names, but wanted to match "
+                : "is valid for " + GoQuote.quote(String.join(", ", hosts)) + ", not ";
+        return naming(certificate, FAILED + "x509: certificate " + valid + expected);
     }
 
     /** The problem, followed by what identifies the certificate. Its names are the peer's choice, so they are quoted. */

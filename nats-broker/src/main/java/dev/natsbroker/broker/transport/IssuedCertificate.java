@@ -48,8 +48,7 @@ record IssuedCertificate(X509Certificate certificate, X509Certificate issuer) {
     private static @Nullable URI uri(String text) {
         try {
             URI uri = new URI(text);
-            boolean isHttp = "http".equalsIgnoreCase(uri.getScheme()) || "https".equalsIgnoreCase(uri.getScheme());
-            return isHttp && uri.getHost() != null ? uri : null;
+            return HttpFetcher.canFetch(uri) ? uri : null;
         } catch (URISyntaxException e) {
             return null;
         }

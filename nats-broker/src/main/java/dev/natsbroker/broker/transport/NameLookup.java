@@ -1,12 +1,11 @@
 package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.text.Hosts;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.resolver.DefaultHostsFileEntriesResolver;
-import io.netty.resolver.HostsFileEntriesResolver;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsNameResolverChannelStrategy;
@@ -67,8 +66,12 @@ final class NameLookup {
         if (servers == null) {
             return ofSystem(host);
         }
-        return CompletableFuture.completedFuture(new DefaultHostsFileEntriesResolver())
-                .thenComposeAsync(hosts -> resolve(host, hosts, servers, loop), loop)
+        List<InetAddress> listed = Hosts.listed(host);
+        if (!listed.isEmpty()) {
+            return CompletableFuture.completedFuture(listed.stream().distinct().toList());
+        }
+        return CompletableFuture.completedFuture(servers)
+                .thenComposeAsync(asked -> resolve(host, asked, loop), loop)
                 // If both fail, the first failure says more.
                 .exceptionallyCompose(
                         first -> ofSystem(host).exceptionallyCompose(second -> CompletableFuture.failedFuture(first)));
@@ -76,6 +79,11 @@ final class NameLookup {
 
     private CompletableFuture<List<InetAddress>> ofSystem(String host) {
         return CompletableFuture.supplyAsync(() -> system.apply(host), NameLookup::runOnOwnThread);
+    }
+
+    /** For callers without a broker's loops: asks only the operating system. */
+    static CompletableFuture<List<InetAddress>> ofSystemAlone(String host) {
+        return CompletableFuture.supplyAsync(() -> askSystem(host), NameLookup::runOnOwnThread);
     }
 
     /** Null if none is configured. */
@@ -98,20 +106,21 @@ final class NameLookup {
 
     private static List<InetAddress> askSystem(String host) {
         try {
-            return List.of(InetAddress.getAllByName(host));
+            return Hosts.resolve(host);
         } catch (UnknownHostException e) {
             throw new CompletionException(e);
         }
     }
 
     private CompletableFuture<List<InetAddress>> resolve(
-            String host, HostsFileEntriesResolver hosts, DnsServerAddressStreamProvider servers, EventLoop loop) {
+            String host, DnsServerAddressStreamProvider servers, EventLoop loop) {
         EventLoopGroup group = loops.resources().onServer(loops.preferNative());
         DnsNameResolver resolver = new DnsNameResolverBuilder(loop)
                 .datagramChannelFactory(() -> loops.resources().onChannel(DatagramChannel.class, group))
                 .socketChannelFactory(() -> loops.resources().onChannel(SocketChannel.class, group))
                 .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
-                .hostsFileEntriesResolver(hosts)
+                .hostsFileEntriesResolver((name, types) -> null) // already read
+                .completeOncePreferredResolved(false) // the preferred family may be the dead one
                 .nameServerProvider(servers)
                 .build();
         CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();

@@ -27,12 +27,8 @@ public final class PeerTls {
         TlsGate.before(channel, accepting, peer, timers).open();
     }
 
-    /**
-     * Starts the handshake of an outbound connection; {@code peer} must already be in the pipeline.
-     *
-     * @param host the host name or address that the remote certificate must contain
-     */
-    public void connect(Channel channel, String host, int port, TlsCandidate peer) {
-        connecting.connect(channel, host, port, true, peer);
+    /** Starts the handshake of an outbound connection; {@code peer} must already be in the pipeline. */
+    public void connect(Channel channel, ExpectedServer server, int port, TlsCandidate peer) {
+        connecting.connect(channel, server, port, true, peer);
     }
 }

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.disk.DescriptorReserve;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.text.Hosts;
+import dev.natsbroker.broker.text.UrlAuthority;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.resolver.NoopAddressResolverGroup;
@@ -32,7 +34,8 @@ final class SocketDialer {
         new NameLookup(loops).addressesOf(host, loop).whenComplete((addresses, failure) -> {
             if (failure == null) {
                 // A connection is bound to the loop on which it was initiated.
-                loop.tryExecute(() -> connect(loop, new ArrayList<>(addresses), port, timeout, caller));
+                loop.tryExecute(
+                        () -> connect(loop, new ArrayList<>(addresses), new ArrayList<>(), port, timeout, caller));
             } else {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 caller.failed("lookup " + host + ": " + cause.getMessage());
@@ -41,7 +44,12 @@ final class SocketDialer {
     }
 
     private void connect(
-            LoopContext loop, List<InetAddress> untried, int port, Duration timeout, Network.Caller caller) {
+            LoopContext loop,
+            List<InetAddress> untried,
+            List<String> failures,
+            int port,
+            Duration timeout,
+            Network.Caller caller) {
         if (loops.resources().isDisposed()) {
             return; // the broker is stopping, and some loops have already terminated
         }
@@ -64,11 +72,18 @@ final class SocketDialer {
                 .handle((in, out) -> Mono.never())
                 .connect()
                 .subscribe(connection -> {}, failure -> {
+                    failures.add(reasonOf(failure, address, port));
                     if (untried.isEmpty()) {
-                        caller.failed(String.valueOf(failure.getMessage()));
+                        caller.failed(String.join("; ", failures));
                     } else {
-                        loop.tryExecute(() -> connect(loop, untried, port, timeout, caller));
+                        loop.tryExecute(() -> connect(loop, untried, failures, port, timeout, caller));
                     }
                 });
+    }
+
+    /** The JDK prints an address with a slash before it, and IPv6 in its long form. */
+    private static String reasonOf(Throwable failure, InetAddress address, int port) {
+        return String.valueOf(failure.getMessage())
+                .replace(new InetSocketAddress(address, port).toString(), UrlAuthority.join(Hosts.text(address), port));
     }
 }

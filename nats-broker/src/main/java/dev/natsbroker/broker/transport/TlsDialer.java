@@ -11,7 +11,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.Future;
-import java.net.http.HttpClient;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
@@ -50,20 +49,21 @@ public final class TlsDialer {
     /**
      * Starts the handshake; {@code peer} must already be in the pipeline, and is notified of the result.
      *
-     * @param host the host name or address that the remote certificate must contain
      * @param isFirst whether the handshake precedes any protocol line
      */
-    public void connect(Channel channel, String host, int port, boolean isFirst, TlsCandidate peer) {
+    public void connect(Channel channel, ExpectedServer server, int port, boolean isFirst, TlsCandidate peer) {
         SocketListener.keepReadBuffers(channel);
-        SslHandler handler = newHandler(channel.alloc(), host, port);
+        SslHandler handler = newHandler(channel.alloc(), server.host(), port);
+        server.applyTo(handler.engine(), verifies());
         handler.setHandshakeTimeoutMillis(options.timeout().toMillis());
         channel.pipeline().addFirst("tls-input", new TlsInput()).addFirst("tls", handler);
         handler.handshakeFuture().addListener((Future<Channel> handshake) -> {
             Throwable failure = handshake.cause();
             if (failure == null) {
-                established(handler.engine().getSession(), isFirst, peer);
+                established(handler.engine().getSession(), server, isFirst, peer);
             } else {
-                peer.tlsFailed(TlsGate.text(failure), false);
+                // The trust manager names only the last thing that it has tried.
+                peer.tlsFailed(TlsGate.text(failure) + (server.hasAlternative() ? "; dialed as " + server : ""), false);
             }
         });
     }
@@ -74,16 +74,27 @@ public final class TlsDialer {
     }
 
     /** An HTTP client with the same certificates, versions and cipher suites. */
-    public HttpClient.Builder httpClient() {
-        SSLEngine model = context.newEngine(ByteBufAllocator.DEFAULT);
-        return HttpClient.newBuilder()
-                .sslContext(((JdkSslContext) context).context())
-                .sslParameters(new SSLParameters(model.getEnabledCipherSuites(), model.getEnabledProtocols()));
+    public HttpFetcher httpFetcher() {
+        return new HttpFetcher(httpTls());
     }
 
-    private void established(SSLSession session, boolean isFirst, TlsCandidate peer) {
+    HttpTls httpTls() {
+        SSLEngine model = context.newEngine(ByteBufAllocator.DEFAULT);
+        return new HttpTls(
+                ((JdkSslContext) context).context(),
+                new SSLParameters(model.getEnabledCipherSuites(), model.getEnabledProtocols()),
+                verifies());
+    }
+
+    /** Whether the server's certificate is checked. */
+    private boolean verifies() {
+        return !options.insecure();
+    }
+
+    private void established(SSLSession session, ExpectedServer server, boolean isFirst, TlsCandidate peer) {
         List<X509Certificate> certificates = TlsGate.peerCertificates(session);
-        String problem = check.problemOf(certificates);
+        String otherHost = verifies() ? server.problemOf(session) : null;
+        String problem = otherHost != null ? otherHost : check.problemOf(certificates);
         if (problem == null) {
             peer.tlsEstablished(new TlsInfo(
                     session.getProtocol(),

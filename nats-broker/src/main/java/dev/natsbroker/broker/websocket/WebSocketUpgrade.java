@@ -6,6 +6,8 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketClientHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketClientHandshakerFactory;
@@ -24,8 +26,13 @@ public final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttp
     private final Consumer<String> onFailure;
 
     private WebSocketUpgrade(URI uri, FramePeer peer, Consumer<String> onFailure) {
+        HttpHeaders headers = new DefaultHttpHeaders();
+        if (uri.getHost() == null) { // a name such as nats_1
+            headers.set(HttpHeaderNames.HOST, uri.getRawAuthority());
+        }
+        // No Origin: that header marks a browser, which a server with allowed_origins would turn away.
         this.handshaker = WebSocketClientHandshakerFactory.newHandshaker(
-                uri, WebSocketVersion.V13, null, false, new DefaultHttpHeaders(), FRAME_MAX);
+                uri, WebSocketVersion.V13, null, false, headers, FRAME_MAX, true, false, -1, false, false);
         this.peer = peer;
         this.onFailure = onFailure;
     }

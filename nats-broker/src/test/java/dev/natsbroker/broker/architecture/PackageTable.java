@@ -88,7 +88,7 @@ final class PackageTable {
         clusterRow("cluster.leaf", "cluster");
         clusterRow("cluster.gateway", "cluster");
         row("json", "text");
-        row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime", "text");
+        row("jwt", "transport", "auth", "config", "disk", "json", "message", "subject", "runtime", "text");
         row("s2");
         row("disk");
         row("vitals", "disk", "runtime");
@@ -275,9 +275,9 @@ final class PackageTable {
                 "operation");
         monitoringRow(
                 "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
-        monitoringRow("monitoring.pages", "monitoring.findings", "monitoring.jetstream", "monitoring");
+        monitoringRow("monitoring.pages", "text", "monitoring.findings", "monitoring.jetstream", "monitoring");
         monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
-        serviceRow("server.service", "jetstream.engine", "websocket", "system");
+        serviceRow("server.service", "text", "jetstream.engine", "websocket", "system");
         serviceRow("server.accounts", "cluster", "routing", "jetstream.model");
         serviceRow("server.auth", "system");
         serviceRow("server.clients", "connection", "protocol", "websocket");
@@ -397,7 +397,8 @@ final class PackageTable {
                 "message",
                 "subject",
                 "config",
-                "runtime"));
+                "runtime",
+                "text"));
         ALLOWED.put(name, row);
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class SecurityPageTest {
     private static final Path PAGE = Path.of("../docs/security.md");
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)$(.*?)^```$");
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```([\\w ]*)$(.*?)^```$");
 
     /** The blocks that name no language, without what is meant for the proxy. */
     static List<String> examples() throws IOException {

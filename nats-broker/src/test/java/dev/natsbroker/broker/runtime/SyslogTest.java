@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.log.Severity;
 import dev.natsbroker.broker.log.Syslog;
+import dev.natsbroker.broker.log.SyslogAddress;
 import dev.natsbroker.broker.log.SyslogSocket;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -47,6 +48,12 @@ class SyslogTest {
 
     @TempDir
     private Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"tcp://log_1:514,tcp log_1:514", "udp://log.1ns:514,udp log.1ns:514", "udp://[::1]:514,udp [::1]:514"})
+    void shouldAcceptAnyHost(String url, String shown) throws IOException {
+        assertThat(SyslogAddress.parse(url)).hasToString(shown);
+    }
 
     @Test
     void shouldSendEachLevelWithItsSeverityByUdp() throws IOException {

@@ -9,6 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class BindFailedExceptionTest {
     @Test
+    void shouldPutAnIpV6AddressInBrackets() {
+        assertThat(BindFailedException.of("::1", 4222, new IllegalStateException("Address already in use")))
+                .hasMessage(
+                        "Error listening on port: [::1]:4222, \"listen tcp [::1]:4222: bind: address already in use\"");
+    }
+
+    @Test
     void shouldSayThatThereIsNoSuchHost() {
         for (Exception cause : List.of(new UnresolvedAddressException(), new UnknownHostException("no.such"))) {
             assertThat(BindFailedException.of("no.such", 4222, new IllegalStateException(cause)))

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.transport;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.natsbroker.broker.config.TlsOptions;
+import io.netty.util.NetUtil;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.security.auth.x500.X500Principal;
@@ -53,6 +55,7 @@ public final class TestAuthority implements AutoCloseable {
 
     private static final byte[] ECDSA_WITH_SHA256 = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x04, 0x03, 0x02};
     private static final byte[] BASIC_CONSTRAINTS = {0x55, 0x1D, 0x13};
+    private static final byte[] ALTERNATIVE_NAMES = {0x55, 0x1D, 0x11};
     private static final byte[] INFO_ACCESS = {0x2B, 0x06, 0x01, 0x05, 0x05, 0x07, 0x01, 0x01};
     private static final byte[] TLS_FEATURES = {0x2B, 0x06, 0x01, 0x05, 0x05, 0x07, 0x01, 0x18};
     private static final byte[] OCSP = {0x2B, 0x06, 0x01, 0x05, 0x05, 0x07, 0x30, 0x01};
@@ -184,6 +187,49 @@ public final class TestAuthority implements AutoCloseable {
                 "-----BEGIN PRIVATE KEY-----\n"
                         + Base64.getEncoder().encodeToString(own.getPrivate().getEncoded())
                         + "\n-----END PRIVATE KEY-----\n");
+    }
+
+    /** A new certificate for these names and IP addresses, whose owner trusts this authority. */
+    public TlsOptions.Builder named(Path folder, String... hosts) {
+        return namedUntil(folder, END, hosts);
+    }
+
+    /** The same, until a time like {@code 20300101000000Z}. */
+    TlsOptions.Builder namedUntil(Path folder, String end, String... hosts) {
+        Path own = writeNamed(folder, end, hosts);
+        return TlsOptions.builder().certFile(own).keyFile(own).caFile(own.resolveSibling("asked-ca.pem"));
+    }
+
+    /** Like {@link #named}, as a block of nats.conf. */
+    public String tlsBlock(Path folder, String... hosts) {
+        Path own = writeNamed(folder, END, hosts);
+        return "tls { cert_file: '%1$s', key_file: '%1$s', ca_file: '%2$s', timeout: 60 }"
+                .formatted(own, own.resolveSibling("asked-ca.pem"));
+    }
+
+    private Path writeNamed(Path parent, String end, String... hosts) {
+        KeyPair own = newKeys();
+        Der names =
+                sequence(Stream.of(hosts).map(TestAuthority::alternativeName).toArray(Der[]::new));
+        X509Certificate issuedNow =
+                issue(new X500Principal("O=named"), own, START, end, extension(ALTERNATIVE_NAMES, names));
+        try {
+            Path folder = Files.createTempDirectory(parent, "named");
+            writeTo(folder);
+            return Files.writeString(
+                    folder.resolve("own.pem"),
+                    pem(issuedNow) + "-----BEGIN PRIVATE KEY-----\n"
+                            + Base64.getEncoder()
+                                    .encodeToString(own.getPrivate().getEncoded())
+                            + "\n-----END PRIVATE KEY-----\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Der alternativeName(String host) {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        return address == null ? new Der(0x82, host.getBytes(StandardCharsets.US_ASCII)) : new Der(0x87, address);
     }
 
     /** A client without a certificate, which trusts the servers of this authority. */

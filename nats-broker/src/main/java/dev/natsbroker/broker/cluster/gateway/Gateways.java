@@ -254,7 +254,7 @@ public final class Gateways implements AutoCloseable {
             socket.connect(
                     connection,
                     settings.tls(),
-                    cluster.url().host(),
+                    cluster.expected(),
                     cluster.url().port());
         }
     }

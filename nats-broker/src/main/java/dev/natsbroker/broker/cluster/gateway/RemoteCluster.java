@@ -7,6 +7,7 @@ import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.cluster.ServerPool;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -56,7 +57,9 @@ final class RemoteCluster extends ServerPool {
 
     /** Its servers, as {@code host:port}. */
     List<String> addresses() {
-        return urls().stream().map(url -> url.host() + ":" + url.port()).toList();
+        return urls().stream()
+                .map(url -> UrlAuthority.join(url.host(), url.port()))
+                .toList();
     }
 
     /** The connection; null before the handshake is complete. */

@@ -14,11 +14,13 @@ import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
-import io.netty.util.NetUtil;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -48,7 +50,9 @@ final class LeafRemote extends ServerPool {
     }
 
     private static List<ServerUrl> urlsOf(LeafRemoteOptions options, RandomGenerator random) {
-        return options.shuffles() ? shuffled(options.urls(), random) : options.urls();
+        List<ServerUrl> urls =
+                options.urls().stream().map(ServerUrl::withLeafNodePort).toList();
+        return options.shuffles() ? shuffled(urls, random) : urls;
     }
 
     private static List<ServerUrl> shuffled(List<ServerUrl> urls, RandomGenerator random) {
@@ -144,28 +148,23 @@ final class LeafRemote extends ServerPool {
     /** The WebSocket URI; null if the remote does not use WebSocket. */
     @Nullable
     URI webSocket() {
-        return url().isWebSocket() ? URI.create(url() + "/leafnode") : null;
+        ServerUrl url = url();
+        if (!url.isWebSocket()) {
+            return null;
+        }
+        String path = ("/" + url.path() + "/leafnode").replaceAll("/+", "/");
+        try {
+            // The URL holds its path decoded.
+            String encoded = new URI(null, null, path, null).normalize().toASCIIString();
+            return new URI(url.scheme().toLowerCase(Locale.ROOT) + "://" + UrlAuthority.join(url.host(), url.port())
+                    + encoded);
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException("The remote \"" + url + "\" is not a valid URL", e);
+        }
     }
 
     void startTls(PeerConnection connection) {
-        ServerUrl url = url();
-        connection.startTls(setup.tls(), certificateNameOf(url), url.port());
-    }
-
-    /** A hub advertises IP addresses, while certificates contain host names: the name of a configured server is used for all. */
-    private String certificateNameOf(ServerUrl url) {
-        if (configured().contains(url) || !isAddress(url.host())) {
-            return url.host();
-        }
-        return configured().stream()
-                .map(ServerUrl::host)
-                .filter(host -> !isAddress(host))
-                .findFirst()
-                .orElse(url.host());
-    }
-
-    private static boolean isAddress(String host) {
-        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+        connection.startTls(setup.tls(), expected(), port());
     }
 
     /** The hub has advertised the addresses of its cluster. */
@@ -177,7 +176,7 @@ final class LeafRemote extends ServerPool {
                 .flatMap(address -> Stream.ofNullable(urlOf(address)))
                 .toList();
         for (ServerUrl url : replaceDiscovered(valid)) {
-            nodes.host().log().debug("Leafnode may also connect to " + url.host() + ":" + url.port());
+            nodes.host().log().debug("Leafnode may also connect to " + UrlAuthority.join(url.host(), url.port()));
         }
     }
 

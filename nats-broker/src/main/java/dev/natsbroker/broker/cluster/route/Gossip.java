@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.text.Hosts;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.util.Collection;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -81,7 +83,9 @@ final class Gossip {
     static String addressOf(Route route, PeerHandshake said) {
         String advertised = said.text("ip");
         return advertised.isEmpty()
-                ? SCHEME + route.connection().address().getAddress().getHostAddress() + ":" + said.number("port") + "/"
+                ? SCHEME
+                        + UrlAuthority.join(
+                                Hosts.text(route.connection().address().getAddress()), said.number("port")) + "/"
                 : advertised;
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.ServerLogin;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,6 @@ record RouteRequest(
 
     /** The address for the log. */
     String address() {
-        return host + ":" + port;
+        return UrlAuthority.join(host, port);
     }
 }

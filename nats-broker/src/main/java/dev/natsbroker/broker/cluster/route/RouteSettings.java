@@ -13,8 +13,9 @@ import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.text.UrlAuthority;
+import dev.natsbroker.broker.transport.ExpectedServer;
 import dev.natsbroker.broker.transport.PeerTls;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,9 +70,14 @@ record RouteSettings(
 
     private static PeerHandshake introduction(PeerHandshake self, BrokerOptions options, InetSocketAddress address) {
         ClusterOptions cluster = options.cluster();
+        String advertised = cluster.advertise();
         return self.with("port", address.getPort())
                 .with("host", cluster.host())
-                .with("ip", cluster.advertise() == null ? "" : "nats-route://" + cluster.advertise() + "/")
+                .with(
+                        "ip",
+                        advertised == null
+                                ? ""
+                                : "nats-route://" + UrlAuthority.withDefaultPort(advertised, address.getPort()) + "/")
                 .with("auth_required", cluster.login() != null)
                 .with("tls_required", cluster.tls() != null)
                 .with("tls_verify", cluster.tls() != null)
@@ -170,22 +176,9 @@ record RouteSettings(
         return new PeerLogin(options.login(), options.tls(), options.routes());
     }
 
-    /**
-     * The name that the certificate of the server at {@code host} must contain. Gossiped servers come with an IP address, while certificates
-     * contain host names, so the first configured host name is used for all of them.
-     */
-    String certificateNameOf(String host) {
-        return isAddress(host)
-                ? options.routes().stream()
-                        .map(ServerUrl::host)
-                        .filter(name -> !isAddress(name))
-                        .findFirst()
-                        .orElse(host)
-                : host;
-    }
-
-    private static boolean isAddress(String host) {
-        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+    /** What the certificate of the server at {@code host} must contain. */
+    ExpectedServer expectedAt(String host) {
+        return ExpectedServer.at(host, options.routes());
     }
 
     /** The number of pooled routes. */

@@ -185,7 +185,7 @@ public final class Routes implements AutoCloseable {
         if (request == null) {
             socket.accept(connection, settings.tls());
         } else {
-            socket.connect(connection, settings.tls(), settings.certificateNameOf(request.host()), request.port());
+            socket.connect(connection, settings.tls(), settings.expectedAt(request.host()), request.port());
         }
     }
 

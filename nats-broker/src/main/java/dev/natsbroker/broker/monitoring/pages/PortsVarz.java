@@ -14,6 +14,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.TlsPort;
+import dev.natsbroker.broker.text.UrlAuthority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -143,7 +144,9 @@ record PortsVarz(BrokerView view) {
     }
 
     private static List<String> addresses(List<ServerUrl> urls) {
-        return urls.stream().map(url -> url.host() + ":" + url.port()).toList();
+        return urls.stream()
+                .map(url -> UrlAuthority.join(url.host(), url.port()))
+                .toList();
     }
 
     static double seconds(@Nullable Duration timeout) {

@@ -26,9 +26,9 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.transport.HttpFetcher;
 import dev.natsbroker.broker.transport.TlsDialer;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -121,9 +121,9 @@ public record LoginServices(
     }
 
     /** @throws IllegalArgumentException if the files of {@code resolver_tls} cannot be used */
-    public static HttpClient.Builder resolverClient(OperatorOptions operator, BrokerClock clock) {
+    public static HttpFetcher resolverClient(OperatorOptions operator, BrokerClock clock) {
         TlsOptions tls = operator.resolverTls();
-        return tls == null ? HttpClient.newBuilder() : new TlsDialer(tls, clock).httpClient();
+        return tls == null ? new HttpFetcher() : new TlsDialer(tls, clock).httpFetcher();
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.server.service;
 
-import java.net.Inet6Address;
-import java.net.InetAddress;
+import dev.natsbroker.broker.text.UrlAuthority;
+import io.netty.util.NetUtil;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.List;
@@ -19,20 +19,16 @@ public final class ClientAddresses {
      */
     public static List<String> of(@Nullable String advertised, String host, int port) {
         if (advertised != null) {
-            return List.of(hasPort(advertised) ? advertised : advertised + ":" + port);
+            return List.of(UrlAuthority.withDefaultPort(advertised, port));
         }
         List<String> all = isAnyAddress(host) ? ofThisMachine() : List.of();
         return (all.isEmpty() ? List.of(host) : all)
                 .stream().map(each -> withPort(each, port)).toList();
     }
 
-    private static boolean hasPort(String address) {
-        return address.lastIndexOf(':') > address.lastIndexOf(']');
-    }
-
     /** {@code host:port}, with an IPv6 address in brackets. */
     public static String withPort(String host, int port) {
-        return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+        return UrlAuthority.join(host, port);
     }
 
     private static boolean isAnyAddress(String host) {
@@ -46,16 +42,10 @@ public final class ClientAddresses {
                     .filter(address -> !address.isLoopbackAddress()
                             && !address.isLinkLocalAddress()
                             && !address.isMulticastAddress())
-                    .map(ClientAddresses::text)
+                    .map(NetUtil::toAddressString)
                     .toList();
         } catch (SocketException e) {
             return List.of(); // fall back to the listen address
         }
-    }
-
-    private static String text(InetAddress address) {
-        String text = address.getHostAddress();
-        int zone = address instanceof Inet6Address ? text.indexOf('%') : -1;
-        return zone < 0 ? text : text.substring(0, zone);
     }
 }
