@@ -45,6 +45,9 @@ record RecordedWork(StoreContents client, int mqttPort, Path folder) {
                 RecordedKeptJournal.assertThatWorkContinues(client);
             }
         }
+        if (isAtLeast("0.8.0", release)) {
+            new RecordedMirroredDelays(client).assertThatWorkContinues();
+        }
         if (kind.isTakenOver()) {
             new RecordedTakeover(client).assertThatWorkContinues(folder.resolve("S1"));
         }

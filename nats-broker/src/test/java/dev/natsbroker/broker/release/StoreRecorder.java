@@ -133,6 +133,7 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedMirrors(client).create(count);
         new RecordedPositions(client).create(count);
         new RecordedDelays(client).create(count);
+        new RecordedMirroredDelays(client).create(count);
         if (RecordedLostSubject.isIn(kind)) {
             new RecordedLostSubject(client).create();
         }
@@ -149,6 +150,7 @@ final class StoreRecorder implements AutoCloseable {
         new RecordedMirrors(client).write(half);
         new RecordedPositions(client).write(half);
         new RecordedDelays(client).write(half);
+        new RecordedMirroredDelays(client).write(half);
         int mqttPort = mqttPort();
         new RecordedSessions(mqttPort).write(half);
         new RecordedUserSessions(mqttPort).write(half);
