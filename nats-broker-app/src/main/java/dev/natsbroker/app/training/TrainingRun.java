@@ -114,8 +114,10 @@ public final class TrainingRun {
             TrainingSockets.readPages(server, ACTUATOR_PAGES);
         }
         TrainingTls.run(folder);
+        TrainingLinks.runLeafNode(folder);
         if (isFor("cluster")) {
             TrainingCluster.run(folder);
+            TrainingLinks.runGateway();
         } else {
             new TrainingLoad(clients, clients).run();
             new TrainingStreams(clients, 1).run();
