@@ -30,6 +30,10 @@ final class SocketDialer {
      * each for {@code timeout}, so that connections are spread over the servers behind it.
      */
     void dial(LoopContext loop, String host, int port, Duration timeout, Network.Caller caller) {
+        if (port == 0) {
+            caller.failed("address " + host + ": missing port in address: write the URL as nats://host:port");
+            return;
+        }
         DescriptorReserve.ofProcess().releaseIfLast();
         new NameLookup(loops).addressesOf(host, loop).whenComplete((addresses, failure) -> {
             if (failure == null) {

@@ -169,6 +169,15 @@ class DialedAddressesTest {
                 1);
     }
 
+    /** As in nats-server, only the URL of a leaf node remote has a default port. */
+    @Test
+    void shouldSayThatARouteHasNoPort() {
+        member("A", "listen: '127.0.0.1:-1', routes: ['nats://127.0.0.1']");
+
+        servers.awaitLog("Error trying to connect to route");
+        assertThat(servers.log()).anyMatch(line -> line.contains("address 127.0.0.1: missing port in address"));
+    }
+
     /** A nats-server cannot dial an address without a port. */
     @ParameterizedTest
     @ValueSource(strings = {"nats_1", "[::1]"})
