@@ -69,6 +69,17 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
+    <!-- The commands dial and verify names as the starter does. They use nothing else of it. -->
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-spring</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-messaging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Native TLS. The exclusions are the libraries of the other platforms. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -102,6 +113,11 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-messaging</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -3,6 +3,9 @@ package dev.natsbroker.app;
 import dev.natsbroker.app.web.BrokerWebServerFactory;
 import dev.natsbroker.app.web.SpringPages;
 import dev.natsbroker.autoconfigure.broker.NatsBrokerHealthIndicator;
+import dev.natsbroker.autoconfigure.broker.OverruledBrokerAutoConfiguration;
+import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
+import dev.natsbroker.autoconfigure.metrics.NatsObservationAutoConfiguration;
 import dev.natsbroker.broker.BrokerVersion;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
@@ -15,9 +18,17 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 
-/** The server's additions to Spring Boot's configuration. The broker is created earlier and registered as a bean. */
+/**
+ * The server's additions to Spring Boot's configuration. The broker is created earlier and registered as a bean. The starter's library is
+ * on the class path only for the commands, and must not make the server a client.
+ */
 @SpringBootConfiguration(proxyBeanMethods = false)
-@EnableAutoConfiguration
+@EnableAutoConfiguration(
+        exclude = {
+            NatsAutoConfiguration.class,
+            NatsObservationAutoConfiguration.class,
+            OverruledBrokerAutoConfiguration.class
+        })
 class ServerConfiguration {
 
     @Bean

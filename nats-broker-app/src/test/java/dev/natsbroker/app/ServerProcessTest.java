@@ -321,6 +321,7 @@ class ServerProcessTest {
 
             // then
             assertThat(health).contains("\"natsBroker\":{\"status\":\"UP\"}");
+            assertThat(health).as("the starter's connection").doesNotContain("\"nats\":");
             assertThat(page(base + "/varz")).contains("\"version\": \"2.15.1\"");
             assertThat(page(base + "/jsz")).contains("\"sync\": \"always\"");
             assertThat(page(base + "/actuator/prometheus"))

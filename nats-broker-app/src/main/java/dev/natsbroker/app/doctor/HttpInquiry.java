@@ -2,14 +2,13 @@ package dev.natsbroker.app.doctor;
 
 import dev.natsbroker.app.remote.EndpointException;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.transport.HttpAnswer;
+import dev.natsbroker.broker.transport.HttpFetcher;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -22,10 +21,7 @@ final class HttpInquiry {
 
     private final List<String> urls;
     private final Report report;
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
+    private final HttpFetcher http = new HttpFetcher();
 
     /** @param urls separated by commas */
     HttpInquiry(String urls, Report report) {
@@ -52,27 +48,30 @@ final class HttpInquiry {
                 "Add its monitoring port to --monitor, or use --server with a user of the system account.");
     }
 
-    /** On a slow machine, the first request may time out while this process still loads its classes. */
-    private HttpResponse<byte[]> get(URI page) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(page).timeout(TIMEOUT).build();
+    /**
+     * On a slow machine, the first request may time out while this process still loads its classes. Its response may also exceed the 1 MiB that
+     * the client accepts, so the second asks for fewer findings. The report counts the omitted ones.
+     */
+    private HttpAnswer get(URI page) throws IOException, InterruptedException {
         try {
-            return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
-        } catch (HttpTimeoutException e) {
-            return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+            return http.get(page, TIMEOUT)
+                    .exceptionallyCompose(failure -> http.get(URI.create(page + "?limit=256"), TIMEOUT))
+                    .get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         }
     }
 
     private void ask(String url) throws IOException, InterruptedException {
         URI page = URI.create(url + (url.endsWith("/") ? "" : "/") + "findingsz");
-        HttpResponse<byte[]> response = get(page);
-        JsonNode findings = response.statusCode() == OK ? GoJson.tree(response.body()) : null;
+        HttpAnswer response = get(page);
+        JsonNode findings = response.status() == OK ? GoJson.tree(response.body()) : null;
         if (findings != null && findings.has("findings")) {
             report.add(findings);
         } else {
             report.unchecked(
                     url,
-                    "It has no findings (status " + response.statusCode()
-                            + "): it is older than 0.4.0, or no NATS server.",
+                    "It has no findings (status " + response.status() + "): it is older than 0.4.0, or no NATS server.",
                     "Check the address. Upgrade the server, or read its /healthz and its log.");
         }
     }

@@ -3,12 +3,14 @@ package dev.natsbroker.app.remote;
 import dev.natsbroker.broker.auth.CredentialsFile;
 import dev.natsbroker.broker.jetstream.model.Names;
 import dev.natsbroker.broker.text.NativeText;
+import dev.natsbroker.spring.client.dial.Dialer;
+import dev.natsbroker.spring.client.dial.NameCheck;
+import dev.natsbroker.spring.client.dial.ServerUrls;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +20,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 /** How a running system is reached. Immutable. */
 public final class Endpoint {
 
-    /** Host and port are required, because jnats would fill in defaults. */
-    private static final Pattern URL = Pattern.compile("(nats|tls)://(\\S+@)?[^\\s@/]+:\\d{1,5}");
+    /** Scheme and host are required, because jnats would fill in localhost. */
+    private static final Pattern URL =
+            Pattern.compile("(nats|tls)://(\\S+@)?(\\[[^\\s\\]]+]|[\\w.-]+)(:\\d{1,5})?(/[^\\s@]*)?");
 
     private final String flag;
     private final List<String> urls;
@@ -62,27 +68,34 @@ public final class Endpoint {
 
     /** Connects under {@code name}; {@code problems} receives the errors of the connection, such as permission violations. */
     public Connection connect(String name, Consumer<String> problems) throws InterruptedException {
+        Options options = null;
         try {
-            Options.Builder options = Options.builder()
-                    .servers(urls.toArray(String[]::new))
-                    .ignoreDiscoveredServers()
-                    .hostnameResolveMode(Options.HostnameResolveMode.Unresolved)
-                    .connectionName(name)
-                    .connectionTimeout(Duration.ofSeconds(10))
-                    .reconnectWait(Duration.ofMillis(100))
-                    .maxReconnects(-1)
-                    .reconnectBufferSize(0) // a request that was given up must not be sent later
-                    .supportUTF8Subjects()
-                    .noEcho()
-                    .errorListener(new Errors(flag, problems));
-            authenticate(options);
-            encrypt(options);
-            return Nats.connect(options.build());
+            options = options(name, problems);
+            return Nats.connect(options);
         } catch (EndpointException e) {
             throw e;
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            throw new EndpointException("cannot connect to " + flag + ": " + e);
+        } catch (IOException | RuntimeException e) {
+            Exception mismatch = options == null ? null : Dialer.mismatchOf(options);
+            String reason = mismatch == null ? ServerUrls.readable(e.toString()) : mismatch.getMessage();
+            throw new EndpointException("cannot connect to " + flag + ": " + reason);
         }
+    }
+
+    private Options options(String name, Consumer<String> problems) {
+        Options.Builder options = Options.builder()
+                .servers(urls.stream().map(ServerUrls::forClient).toArray(String[]::new))
+                .ignoreDiscoveredServers()
+                .connectionName(name)
+                .connectionTimeout(Duration.ofSeconds(10))
+                .reconnectWait(Duration.ofMillis(100))
+                .maxReconnects(-1)
+                .reconnectBufferSize(0) // a request that was given up must not be sent later
+                .supportUTF8Subjects()
+                .noEcho()
+                .errorListener(new Errors(flag, problems));
+        authenticate(options);
+        encrypt(options);
+        return Dialer.prepare(options.build(), NameCheck.on("")).build();
     }
 
     private void authenticate(Options.Builder options) {
@@ -96,11 +109,13 @@ public final class Endpoint {
         }
     }
 
-    private void encrypt(Options.Builder options) throws GeneralSecurityException, IOException {
+    private void encrypt(Options.Builder options) {
         if (urls.stream().anyMatch(url -> url.startsWith("tls:"))
                 || flags.keySet().stream().anyMatch(name -> name.startsWith(flag + "-tls"))) {
+            var own = PemSslStoreDetails.forCertificates(contentOf("tlscert")).withPrivateKey(contentOf("tlskey"));
+            var authorities = PemSslStoreDetails.forCertificates(contentOf("tlsca"));
             options.sslContext(
-                    HostVerifyingTrust.context(contentOf("tlsca"), contentOf("tlscert"), contentOf("tlskey")));
+                    SslBundle.of(new PemSslStoreBundle(own, authorities)).createSslContext());
         }
         if (option("tlsfirst") != null) {
             options.tlsFirst();
@@ -142,7 +157,7 @@ public final class Endpoint {
 
         @Override
         public void exceptionOccurred(Connection connection, Exception exception) {
-            errorOccurred(connection, exception.toString());
+            errorOccurred(connection, ServerUrls.readable(exception.toString()));
         }
     }
 }

@@ -141,6 +141,29 @@ class DoctorCommandTest {
     }
 
     @Test
+    void shouldAskForFewerFindingsIfTheResponseIsTooLong() throws Exception {
+        HttpServer stub = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        stub.createContext("/findingsz", exchange -> {
+            String padding = exchange.getRequestURI().getQuery() == null ? " ".repeat(2 << 20) : "";
+            byte[] page = ("{\"server_name\":\"a\",\"total\":900,\"findings\":[]}" + padding)
+                    .getBytes(StandardCharsets.UTF_8);
+            try (exchange) {
+                exchange.sendResponseHeaders(200, page.length);
+                exchange.getResponseBody().write(page);
+            }
+        });
+        stub.start();
+        try {
+            assertThat(doctor(
+                            "--monitor", "http://127.0.0.1:" + stub.getAddress().getPort()))
+                    .isEqualTo(3);
+            assertThat(printed()).contains("900 more findings of a");
+        } finally {
+            stub.stop(0);
+        }
+    }
+
+    @Test
     void shouldSignInWithASeedThatWindowsHasSavedAndNameAFileThatHasNone() throws Exception {
         NKey key = NKey.createUser(null);
         String conf = "listen: '127.0.0.1:-1', authorization { users: [{nkey: %s}] }"
