@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +160,7 @@ final class DialingPool implements ServerPool {
     final class Attempt {
         private final NatsUri server;
         private final boolean isConfigured;
+        private final ReentrantLock lock = new ReentrantLock();
         private boolean trusted;
         private @Nullable List<String> announced;
 
@@ -225,23 +227,38 @@ final class DialingPool implements ServerPool {
          * Keeps the servers that arrive before the handshake until this one has proved its name. Otherwise another host could announce itself
          * under its own name, and get the login at the next attempt.
          */
-        private synchronized boolean holdsBack(List<String> urls) {
-            if (!trusted) {
-                announced = urls;
+        private boolean holdsBack(List<String> urls) {
+            lock.lock();
+            try {
+                if (!trusted) {
+                    announced = urls;
+                }
+                return !trusted;
+            } finally {
+                lock.unlock();
             }
-            return !trusted;
         }
 
         /** The next address of the same name may prove it, and announce nothing. */
-        private synchronized void forgetAnnounced() {
-            announced = null;
+        private void forgetAnnounced() {
+            lock.lock();
+            try {
+                announced = null;
+            } finally {
+                lock.unlock();
+            }
         }
 
-        private synchronized void trust() {
-            trusted = true;
-            if (announced != null) {
-                servers.acceptDiscoveredUrls(announced);
-                announced = null;
+        private void trust() {
+            lock.lock();
+            try {
+                trusted = true;
+                if (announced != null) {
+                    servers.acceptDiscoveredUrls(announced);
+                    announced = null;
+                }
+            } finally {
+                lock.unlock();
             }
         }
     }
