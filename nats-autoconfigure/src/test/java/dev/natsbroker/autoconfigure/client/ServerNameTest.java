@@ -17,6 +17,8 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.StartupMode;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
+import io.nats.client.Connection.Status;
+import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.impl.NatsServerPool;
 import io.nats.client.impl.SocketDataPort;
@@ -489,6 +491,45 @@ class ServerNameTest {
                         (name, options) ->
                                 options.serverPool(new NatsServerPool()).dataPortType(port)),
                 server);
+    }
+
+    @Test
+    void shouldKeepItsServersWhenAnotherConnectionCopiesItsOptions() throws IOException {
+        RecordingServer own = server("names");
+        RecordingServer added = server("names");
+
+        application("nats.test", own).run(context -> {
+            Connection connection = context.getBean(NatsConnectionFactory.class).getConnection();
+
+            Nats.connect(new Options.Builder(connection.getOptions())
+                            .server("tls://nats.test:" + added.port())
+                            .build())
+                    .close();
+
+            assertThat(connection.getServers()).containsExactly("tls://nats.test:" + own.port());
+        });
+    }
+
+    @Test
+    void shouldKeepReconnectingWhenACopyOfItsOptionsHasALimit() throws IOException {
+        RecordingServer server = server("names");
+
+        application("nats.test", server).run(context -> {
+            Connection connection = context.getBean(NatsConnectionFactory.class).getConnection();
+            Nats.connect(new Options.Builder(connection.getOptions())
+                            .maxReconnects(1)
+                            .build())
+                    .close();
+            int asked = server.askedNames.size();
+
+            server.present("other");
+            server.dropClients();
+            await().until(() -> server.askedNames.size() > asked + 3 || connection.getStatus() == Status.CLOSED);
+            server.present("names");
+
+            await().until(connection::getStatus, status -> status == Status.CONNECTED || status == Status.CLOSED);
+            assertThat(connection.getStatus()).isEqualTo(Status.CONNECTED);
+        });
     }
 
     /** An application's data port. */

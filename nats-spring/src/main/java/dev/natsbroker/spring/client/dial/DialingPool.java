@@ -53,10 +53,13 @@ final class DialingPool implements ServerPool {
         return mismatch;
     }
 
+    /** A connection that is made from the options of the first one gets this pool too. It must not change the first one's servers or limits. */
     @Override
     public void initialize(Options given) {
-        options = given;
-        servers.initialize(given);
+        if (options == null) {
+            options = given;
+            servers.initialize(given);
+        }
     }
 
     private Options options() {
