@@ -24,6 +24,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpContentException;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -170,9 +171,14 @@ final class HttpCall {
     }
 
     private void exchange(Channel channel, FullHttpRequest sent) {
+        // As lenient as the clients of Go and the JDK.
+        HttpDecoderConfig decoding = new HttpDecoderConfig()
+                .setMaxHeaderSize(HEADERS_MAX)
+                .setStrictLineParsing(false)
+                .setAllowDuplicateContentLengths(true);
         channel.pipeline()
                 .addLast(
-                        new HttpClientCodec(new HttpDecoderConfig().setMaxHeaderSize(HEADERS_MAX), false, false),
+                        new HttpClientCodec(decoding, false, false),
                         new HttpObjectAggregator(BODY_MAX),
                         new Reader(sent.method().equals(HttpMethod.CONNECT)));
         channel.writeAndFlush(sent, channel.voidPromise());
@@ -220,6 +226,14 @@ final class HttpCall {
                         response.status().code(),
                         response.headers().get(HttpHeaderNames.LOCATION),
                         ByteBufUtil.getBytes(response.content())));
+            }
+        }
+
+        /** A response without a length ends with the connection, and a server may wait for the client to close that. */
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslCloseCompletionEvent) {
+                context.close();
             }
         }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -164,6 +166,33 @@ class HttpFetcherTest {
             assertThat(proxy.requests()).containsExactly("CONNECT jwt_1:443 HTTP/1.1");
         }
         assertThat(requests).containsExactly("jwt_1 http://jwt_1/a null", "jwt_1 /b null");
+    }
+
+    /** The server ends TLS after its response, and then waits for the client to close the connection. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.0 200 OK\r\n\r\nfound",
+                "HTTP/1.1 200 OK\nContent-Length: 5\n\nfound",
+                "HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 5\r\n\r\nfound"
+            })
+    void shouldReadTheResponseOfASimpleServer(String response) throws IOException {
+        TlsOptions options = authority.named(folder, "web").build();
+        SSLContext tls = ((JdkSslContext) TlsContexts.jdkServer(options, TlsCredentials.load(options))).context();
+        try (ServerSocket web = new ServerSocket(0, 1, NetUtil.LOCALHOST4)) {
+            CompletableFuture<HttpAnswer> answer = get("https://web:" + web.getLocalPort());
+            try (Socket plain = web.accept();
+                    Socket secure = tls.getSocketFactory().createSocket(plain, null, false)) {
+                assertThat(secure.getInputStream().read()).isEqualTo('G');
+
+                secure.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
+                secure.shutdownOutput();
+
+                assertThat(answer.join().body())
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("found");
+            }
+        }
     }
 
     @Test
