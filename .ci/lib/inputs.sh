@@ -59,6 +59,10 @@ inputs_of() {
     status-page) used=$server ;;
     console) used="$server nats-console samples/console" ;;
     faults) used="$server nats-broker-bench" own=(nats-broker-bench/faults.sh) ;;
+    manual-commands)
+      used="$server nats-spring-boot-starter"
+      own=(.ci/{fetch-nats-server,lib/manual} docs/{migration,moving-from-nats-server,operations,clustering,security}.md)
+      ;;
     sample-script) used=samples/exactly-once own=(samples/run) ;;
     flink) used=$server own=(samples/flink samples/pom.xml) ;;
     newest-jdk) tested="$server nats-autoconfigure nats-broker" ;;
