@@ -5,6 +5,7 @@ import argparse
 import contextlib
 import json
 import queue
+import secrets
 import socket
 import statistics
 import threading
@@ -105,11 +106,12 @@ def api(client: Client, subject: str, body: dict | None = None) -> dict:
 
 
 def fill(client: Client, stream: str, count: int, size: int) -> None:
-    message = f"PUB {stream} {size}\r\n".encode() + b"x" * size + b"\r\n"
+    payload = secrets.token_hex(size // 2)  # nats-server would compress a repeated character
+    message = f"PUB {stream} {len(payload)}\r\n{payload}\r\n".encode()
     burst = max(1, 2_000_000 // size)
     for sent in range(0, count, burst):
         client.send(message * (min(burst, count - sent) - 1))
-        if "error" in (ack := client.request(stream, "x" * size)):
+        if "error" in (ack := client.request(stream, payload)):
             raise Failure(f"a publish has failed: {ack}")
 
 
