@@ -62,7 +62,6 @@ class OptionsInUseTest {
             "ConsoleOptions.host",
             "ExportOptions.accountTokenPosition",
             "ExportOptions.accounts",
-            "ServerUrl.path",
             "WebSocketOptions.noTls");
 
     @Test
