@@ -4,6 +4,8 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.core.ConnectionStoppedException;
+import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
@@ -186,8 +188,48 @@ class ReactiveConsumerTest extends ReactiveFixture.OwnServer {
         all(delivery.ackConfirmed(LIMIT));
 
         assertThat(closed).succeedsWithin(LIMIT);
-        assertThat(consumed.end()).succeedsWithin(LIMIT);
+        assertThat(consumed.awaitFailure()).isInstanceOf(ConnectionStoppedException.class);
         assertThat(consumed.items()).hasSize(1);
+    }
+
+    @Test
+    void shouldAwaitTheDeliveriesOfACancelledSubscriptionAtShutdown() {
+        start("nats.listener.shutdown-timeout=1h", "spring.lifecycle.timeout-per-shutdown-phase=1h");
+        publish(0, 1);
+        var delivery = all(deliveries().next()).get(0);
+        subscribe(deliveries());
+        await().until(() -> billing().getNumWaiting() == 1);
+
+        var closed = CompletableFuture.runAsync(context::close);
+
+        await().until(() -> billing().getNumWaiting() == 0);
+        all(numbers.put("result", 1));
+        assertThat(closed).isNotDone();
+        all(delivery.ackConfirmed(LIMIT));
+        assertThat(closed).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void shouldNotAwaitADeliveryWhoseFailureHasEndedTheSubscriber() {
+        start("nats.listener.shutdown-timeout=1h", "spring.lifecycle.timeout-per-shutdown-phase=1h");
+        all(jetStream.publish("orders.a", "unreadable"));
+        subscribe(acknowledged()).awaitFailure();
+
+        assertThat(CompletableFuture.runAsync(context::close)).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void shouldFailAnImportThatAShutdownInterruptsWithoutReportingTheConsumer() {
+        start();
+        publish(0, 1);
+        var imported = subscribe(acknowledged().takeUntil(number -> number < 0));
+        imported.awaitCount(1);
+        var consumers = context.getBean(DefaultNatsConnectionFactory.class).reactiveConsumers();
+
+        context.close();
+
+        assertThat(imported.awaitFailure()).isInstanceOf(ConnectionStoppedException.class);
+        assertThat(consumers.failures()).isEmpty();
     }
 
     @Test
@@ -252,14 +294,14 @@ class ReactiveConsumerTest extends ReactiveFixture.OwnServer {
     }
 
     @Test
-    void shouldCompleteAtShutdownWithoutAServer() {
+    void shouldFailAtShutdownWithoutAServer() {
         server.stop();
         start("nats.jetstream.provision-timeout=250ms");
         var consumers = range(200).stream().map(n -> subscribe(deliveries())).toList();
 
         context.close();
 
-        consumers.forEach(each -> assertThat(each.end()).succeedsWithin(LIMIT));
+        consumers.forEach(each -> assertThat(each.awaitFailure()).isInstanceOf(ConnectionStoppedException.class));
     }
 
     @Test

@@ -98,6 +98,7 @@ abstract class ReactiveFixture {
                 .and(
                         "nats.servers=" + url(),
                         "nats.reconnect.delay=20ms",
+                        "spring.lifecycle.timeout-per-shutdown-phase=1s",
                         "nats.jetstream.streams.ORDERS.subjects=orders.*",
                         "nats.jetstream.streams.ORDERS.consumers.billing.ack-wait=1h",
                         "nats.jetstream.key-value-buckets.numbers.history=1",

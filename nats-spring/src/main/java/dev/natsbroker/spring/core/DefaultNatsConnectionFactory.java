@@ -13,6 +13,7 @@ import dev.natsbroker.spring.core.connection.ConnectionEvents;
 import dev.natsbroker.spring.core.connection.DeferredCommands;
 import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.core.connection.ExitWatch;
+import dev.natsbroker.spring.core.connection.PendingDeclarations;
 import dev.natsbroker.spring.core.connection.Preparations;
 import dev.natsbroker.spring.core.connection.ReactiveConsumers;
 import dev.natsbroker.spring.event.NatsConnectionEvent;
@@ -66,6 +67,7 @@ public final class DefaultNatsConnectionFactory
     private final Preparations preparations;
     private final DeferredCommands deferred = new DeferredCommands();
     private final ReactiveConsumers reactiveConsumers = new ReactiveConsumers();
+    private final PendingDeclarations pendingDeclarations = new PendingDeclarations();
     private final PublishCounts publishCounts;
     private final PartitionRoutes partitionRoutes =
             new PartitionRoutes(() -> getClock().nanoTime());
@@ -185,6 +187,16 @@ public final class DefaultNatsConnectionFactory
     @API(status = API.Status.INTERNAL)
     public ReactiveConsumers reactiveConsumers() {
         return reactiveConsumers;
+    }
+
+    /**
+     * What the application has declared, and not provisioned yet.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public PendingDeclarations pendingDeclarations() {
+        return pendingDeclarations;
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.core.ConnectionStoppedException;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
-import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.connection.ReactiveConsumers;
 import dev.natsbroker.spring.observation.ProcessObservations;
@@ -14,9 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
 /** One subscription to {@code consume}: observes its deliveries, lets the shutdown wait for them, and reports a failure. Thread-safe. */
@@ -32,9 +35,13 @@ final class Consumption implements ReactiveConsumers.Member {
     private final Set<ReactiveConsumers.Member> loops = ConcurrentHashMap.newKeySet();
     private final Set<DeliveryInProgress> earlier = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isSweepDue = new AtomicBoolean();
-    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private volatile @Nullable PullBuffer buffer;
     private volatile @Nullable CompletableFuture<Boolean> idle;
     private volatile boolean isAbandoned;
+    private volatile boolean isShutDown;
+
+    /** Whether the flux has ended, and has returned what it had pulled. Its deliveries may still be in progress. */
+    private volatile boolean hasEnded;
 
     /** The latest delivery. Most have ended before the next begins, and never need to be added to {@link #earlier}. */
     private volatile @Nullable DeliveryInProgress latest;
@@ -49,16 +56,44 @@ final class Consumption implements ReactiveConsumers.Member {
         this.consumer = consumer;
     }
 
-    <T> Flux<ReactiveDelivery<T>> deliver(Flux<Pulled> messages, PayloadConverters converters, Class<T> type) {
+    /** @param pulls fills a buffer while it is subscribed to */
+    <T> Flux<ReactiveDelivery<T>> deliver(
+            Function<PullBuffer, Flux<Void>> pulls, PayloadConverters converters, Class<T> type) {
         all.add(this);
-        Flux<ReactiveDelivery<T>> deliveries = messages.takeUntilOther(Mono.fromFuture(closed, true))
-                .onErrorResume(failure -> Mono.<Pulled>error(failure).subscribeOn(ReactiveThreads.SIGNALS))
-                .doOnError(failure -> all.failed(name(), String.valueOf(failure.getMessage())))
+        Flux<ReactiveDelivery<T>> deliveries = Flux.<Pulled>create(sink -> pullInto(sink, pulls))
                 .doOnDiscard(Pulled.class, Pulled::giveBack)
+                .doOnError(this::failed)
                 .doOnCancel(this::cancelled)
-                .doFinally(signal -> all.remove(this))
                 .map(pulled -> new ReactiveDelivery<>(begin(pulled), converters, type));
         return new ScopedDeliveries<>(deliveries);
+    }
+
+    /**
+     * Starts after the cancelled subscriptions to the same consumer have closed. Otherwise, their open requests would pass a message from one to
+     * the next, and use up its deliveries.
+     */
+    private void pullInto(FluxSink<Pulled> sink, Function<PullBuffer, Flux<Void>> pulls) {
+        PullBuffer created = new PullBuffer(sink, this::isPaused, NatsClock.system()::nanoTime);
+        buffer = created;
+        Disposable pulling = Mono.fromFuture(all.whenClosed(name()), true)
+                .thenMany(pulls.apply(created))
+                .subscribe(null, created::fail);
+        sink.onDispose(() -> {
+            CompletableFuture<?> closed = created.close();
+            all.closing(name(), closed);
+            pulling.dispose();
+            closed.thenRun(() -> {
+                hasEnded = true;
+                leaveIfIdle();
+            });
+        });
+        sink.onRequest(created::request);
+    }
+
+    private void failed(Throwable failure) {
+        if (!isShutDown && !(failure instanceof ConnectionStoppedException)) {
+            all.failed(name(), String.valueOf(failure.getMessage()));
+        }
     }
 
     private String name() {
@@ -133,11 +168,23 @@ final class Consumption implements ReactiveConsumers.Member {
         inProgress().forEach(DeliveryInProgress::endIfOver);
         earlier.removeIf(DeliveryInProgress::hasEnded);
         CompletableFuture<Boolean> awaited = idle;
-        if (awaited != null && (isIdle() || isAbandoned)) {
+        if (awaited != null && !awaitsDelivery()) {
             awaited.complete(true);
         }
+        leaveIfIdle();
         if (!isIdle()) {
             sweepSoon();
+        }
+    }
+
+    /** A delivery whose failure has ended the subscriber will not be answered. */
+    private boolean awaitsDelivery() {
+        return inProgress().anyMatch(delivery -> !(isAbandoned && delivery.hasFailed()));
+    }
+
+    private void leaveIfIdle() {
+        if (hasEnded && !awaitsDelivery()) {
+            all.remove(this);
         }
     }
 
@@ -150,8 +197,12 @@ final class Consumption implements ReactiveConsumers.Member {
         CompletableFuture<Boolean> awaited = new CompletableFuture<>();
         idle = awaited;
         sweepSoon();
+        PullBuffer present = buffer;
+        CompletableFuture<?> returned =
+                present == null ? CompletableFuture.completedFuture(true) : present.whenClosing();
         return CompletableFuture.allOf(
-                        loops.stream().map(ReactiveConsumers.Member::pause).toArray(CompletableFuture[]::new))
+                        Stream.concat(Stream.of(returned), loops.stream().map(ReactiveConsumers.Member::pause))
+                                .toArray(CompletableFuture[]::new))
                 .thenCompose(released -> awaited);
     }
 
@@ -161,20 +212,18 @@ final class Consumption implements ReactiveConsumers.Member {
         loops.forEach(ReactiveConsumers.Member::resume);
     }
 
+    /** A completion would look like the end of the data. */
     @Override
     public void close() {
-        ReactiveThreads.SUBSCRIBERS.execute(this::end);
-    }
-
-    /** After a completion, an operator such as {@code buffer} would pass on deliveries that can no longer be acknowledged. */
-    private void end() {
-        if (inProgress().anyMatch(DeliveryInProgress::awaitsAnswer)) {
-            closed.completeExceptionally(new NatsConnectionException(
+        isShutDown = true;
+        PullBuffer present = buffer;
+        if (present != null) {
+            present.fail(new ConnectionStoppedException(
                     PullLimits.failure(
-                            stream, consumer, "the connection is closed; unacknowledged messages will be redelivered"),
+                            stream,
+                            consumer,
+                            "the application has shut down; unacknowledged messages will be redelivered"),
                     null));
-        } else {
-            closed.complete(true);
         }
     }
 }

@@ -12,7 +12,9 @@ import io.nats.client.Connection;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
@@ -37,6 +39,28 @@ record Outages(NatsConnectionFactory connections) {
                 .then(ReactiveThreads.<T>on(ReactiveThreads.SETUP, request));
         return attempt.retryWhen(Retry.from(failures -> failures.concatMap(failure ->
                 mayPass(failure.failure(), failure.totalRetries()) ? pause() : Mono.error(failure.failure()))));
+    }
+
+    /** Subscribes again while a stream or its consumer is missing that the application has declared, and is still trying to create. */
+    <T> Flux<T> onceDeclared(String stream, Flux<T> reading) {
+        if (!(connections instanceof DefaultNatsConnectionFactory own)) {
+            return reading;
+        }
+        return Flux.defer(() -> {
+            // Also read beforehand, because the provisioning may end while the response is on its way.
+            AtomicBoolean wasPending = new AtomicBoolean();
+            return reading.doFirst(
+                            () -> wasPending.set(own.pendingDeclarations().includes(stream)))
+                    .retryWhen(Retry.from(signals -> signals.concatMap(signal -> isMissing(signal.failure())
+                                    && (wasPending.get()
+                                            || own.pendingDeclarations().includes(stream))
+                            ? pause()
+                            : Mono.error(signal.failure()))));
+        });
+    }
+
+    static boolean isMissing(Throwable failure) {
+        return hasCode(failure, ErrorCodes.CONSUMER_NOT_FOUND) || hasCode(failure, ErrorCodes.STREAM_NOT_FOUND);
     }
 
     private boolean isReconnecting() {

@@ -5,6 +5,7 @@ import io.nats.client.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,8 +15,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Operators;
+import reactor.core.scheduler.Schedulers;
 
-/** Passes pulled messages to a subscriber, which may block, and decides how many more may be pulled. Thread-safe. */
+/**
+ * Passes pulled messages to a subscriber, which may block, and decides how many more may be pulled. The partitions of a stream share one, and take
+ * turns for its places. Thread-safe.
+ */
 final class PullBuffer {
     /** So many messages may wait for a subscriber of unknown speed, while their ack wait runs. */
     private static final int WINDOW = 100;
@@ -31,7 +36,6 @@ final class PullBuffer {
 
     private final FluxSink<Pulled> sink;
     private final BooleanSupplier isPaused;
-    private final Runnable onRoom;
     private final LongSupplier clock;
     private final Queue<Pulled> queue = new ConcurrentLinkedQueue<>();
     private final RangeAcks acks = new RangeAcks();
@@ -39,6 +43,16 @@ final class PullBuffer {
 
     /** The queued messages, and the one that is being emitted. */
     private final AtomicInteger held = new AtomicInteger();
+
+    /** The places of messages that were requested from the server, and have not arrived. */
+    private final AtomicInteger reserved = new AtomicInteger();
+
+    /** The loops that wait for places, in their order. */
+    private final Queue<SerialTask> waiting = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger openInboxes = new AtomicInteger();
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private volatile boolean isClosed;
 
     /** The size of the largest recent message; assumed to be large at first. */
     private volatile long largestBytes = 1 << 20;
@@ -48,14 +62,13 @@ final class PullBuffer {
 
     private volatile boolean isFast;
     private volatile @Nullable Throwable failure;
-    private long emitted;
+    private volatile long emitted;
     private long lapNanos;
     private long restartedNanos;
 
-    PullBuffer(FluxSink<Pulled> sink, BooleanSupplier isPaused, Runnable onRoom, LongSupplier clock) {
+    PullBuffer(FluxSink<Pulled> sink, BooleanSupplier isPaused, LongSupplier clock) {
         this.sink = sink;
         this.isPaused = isPaused;
-        this.onRoom = onRoom;
         this.clock = clock;
         this.lapNanos = clock.getAsLong();
         this.restartedNanos = lapNanos;
@@ -76,6 +89,9 @@ final class PullBuffer {
         }
         largestBytes = Math.max(1, largest);
         emitting.trigger();
+        if (isClosed) { // the inbox may have been closed while the dispatcher had them
+            ReactiveThreads.SENDS.execute(this::giveBack);
+        }
     }
 
     void request(long count) {
@@ -86,7 +102,7 @@ final class PullBuffer {
     /** Called when the demand has grown, or a pause has ended. */
     void proceed() {
         if (queue.isEmpty()) {
-            onRoom.run();
+            runNext();
         } else {
             emitting.trigger();
         }
@@ -97,14 +113,70 @@ final class PullBuffer {
         emitting.trigger();
     }
 
-    /** How many messages to pull now: never more than are requested, and none until half of the window is free. */
-    int room() {
-        int waiting = held.get();
-        long window = Math.max(
-                1,
-                Math.min(isFast && demand.get() < Long.MAX_VALUE ? FAST_WINDOW : WINDOW, WINDOW_BYTES / largestBytes));
-        long allowed = Math.min(window, demand.get());
-        return waiting > allowed / 2 ? 0 : (int) (allowed - waiting);
+    /**
+     * Reserves places for a request, which have to be {@linkplain #release released}. Without any, {@code loop} is triggered when it may try again.
+     *
+     * @param isPartition whether it gets half of the window at most, so that another request is on its way while its messages are handled
+     */
+    int reserve(SerialTask loop, long wanted, boolean isPartition) {
+        if (!waiting.contains(loop)) {
+            waiting.add(loop);
+        }
+        int count = waiting.peek() == loop ? (int) Math.min(wanted, room()) : 0;
+        if (count > 0) {
+            count = isPartition ? Math.min(count, (allowed() + 1) / 2) : count;
+            reserved.addAndGet(count);
+            stopWaiting(loop);
+        }
+        return count;
+    }
+
+    void stopWaiting(SerialTask loop) {
+        if (waiting.remove(loop)) {
+            wakeNext();
+        }
+    }
+
+    /** The messages have been {@linkplain #add added}, or will not arrive. */
+    void release(int places) {
+        if (places > 0) {
+            reserved.addAndGet(-places);
+            wakeNext();
+        }
+    }
+
+    private void wakeNext() {
+        SerialTask next = waiting.peek();
+        if (next != null && room() > 0) {
+            next.trigger();
+        }
+    }
+
+    /** Called on the subscriber's threads, up to once for each message, so it avoids waking another thread. */
+    private void runNext() {
+        SerialTask next = waiting.peek();
+        if (next == null || room() == 0) {
+            return;
+        }
+        if (Schedulers.isInNonBlockingThread()) {
+            next.trigger();
+        } else {
+            next.triggerHere();
+        }
+    }
+
+    /** No places until half of the window is free. An arriving message is held before its place is released, so the places are read first. */
+    private int room() {
+        int used = reserved.get() + held.get();
+        int allowed = allowed();
+        return used > allowed / 2 ? 0 : allowed - used;
+    }
+
+    /** A cancellation costs each waiting message a delivery, so no more may wait than the subscriber has shown that it takes. */
+    private int allowed() {
+        long wanted = demand.get();
+        long window = Math.min(isFast && wanted < Long.MAX_VALUE ? FAST_WINDOW : WINDOW, WINDOW_BYTES / largestBytes);
+        return (int) Math.min(wanted, Math.max(1, Math.min(window, emitted)));
     }
 
     private void emit() {
@@ -115,7 +187,7 @@ final class PullBuffer {
         } finally {
             acks.endOnThisThread();
         }
-        onRoom.run();
+        runNext();
         Throwable cause = failure;
         if (cause != null && !sink.isCancelled()) {
             failure = null;
@@ -131,10 +203,12 @@ final class PullBuffer {
         }
         sink.next(next);
         demand.updateAndGet(left -> left == Long.MAX_VALUE ? left : left - 1);
+        long count = emitted + 1;
+        emitted = count;
         if (held.decrementAndGet() % ROOM_CHECK_INTERVAL == 0) {
-            onRoom.run();
+            runNext();
         }
-        if (++emitted % WINDOW == 0) {
+        if (count % WINDOW == 0) {
             isFast = now - lapNanos < FAST_NANOS;
             lapNanos = now;
         }
@@ -160,17 +234,49 @@ final class PullBuffer {
     /** A pause does not hold back the messages of a consumer without explicit acks, which may never be redelivered. */
     private boolean isEnding() {
         Pulled next = isPaused.getAsBoolean() ? queue.peek() : null;
-        return sink.isCancelled() || (next != null && !next.ackWait().isZero());
+        return isClosed || (next != null && !next.ackWait().isZero());
     }
 
-    /** Has the queued messages redelivered. May block. */
+    /** Returns false if the flux has ended. Otherwise {@link #inboxClosed} has to follow. */
+    boolean tryOpenInbox() {
+        openInboxes.incrementAndGet();
+        boolean isOpen = !isClosed;
+        if (!isOpen) {
+            inboxClosed();
+        }
+        return isOpen;
+    }
+
+    /** May block. */
+    void inboxClosed() {
+        openInboxes.decrementAndGet();
+        giveBack();
+    }
+
+    /** The flux has ended. The result completes when no request is open, and the queued messages are returned. */
+    CompletableFuture<?> close() {
+        isClosed = true;
+        ReactiveThreads.SENDS.execute(this::giveBack);
+        return closed;
+    }
+
+    /** The result of {@link #close}, or a completed one while the flux has not ended. */
+    CompletableFuture<?> whenClosing() {
+        return isClosed ? closed : CompletableFuture.completedFuture(true);
+    }
+
+    /** Has the queued messages redelivered, once none of this subscription's requests can get them again. May block. */
     void giveBack() {
-        if (!isEnding()) {
+        boolean wasClosed = isClosed;
+        if (openInboxes.get() > 0 || !isEnding()) {
             return;
         }
         for (Pulled next = queue.poll(); next != null; next = queue.poll()) {
             held.decrementAndGet();
             next.nak();
+        }
+        if (wasClosed) {
+            closed.complete(true);
         }
     }
 }

@@ -16,12 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a consumer allows its pull requests.
  *
- * @param bytes the limit of a request; 0 if the consumer does not allow it, or a message might not fit
+ * @param bytes the most that a request may name
  * @param ackWait how long a delivery is in progress; zero unless each is acknowledged explicitly
  */
-record PullLimits(int batch, int bytes, Duration expiry, Duration ackWait) {
-    private static final int BYTES_MAX = 16 << 20;
-
+record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait) {
     /** A request that a failed server has taken with it is repeated after this time. */
     private static final Duration EXPIRY = Duration.ofSeconds(3);
 
@@ -29,7 +27,7 @@ record PullLimits(int batch, int bytes, Duration expiry, Duration ackWait) {
     static PullLimits lookUp(Connection connection, JetStreamOptions options, String stream, String consumer) {
         try {
             ConsumerInfo info = connection.jetStreamManagement(options).getConsumerInfo(stream, consumer);
-            return of(info.getConsumerConfiguration(), connection.getMaxPayload());
+            return of(info.getConsumerConfiguration());
         } catch (JetStreamApiException e) {
             throw JetStreamFailures.refused("Consuming " + nameOf(stream, consumer), e);
         } catch (IOException e) {
@@ -39,14 +37,12 @@ record PullLimits(int batch, int bytes, Duration expiry, Duration ackWait) {
         }
     }
 
-    private static PullLimits of(ConsumerConfiguration config, long maxPayload) {
-        boolean limitsBytes =
-                maxPayload <= BYTES_MAX / 2 && (config.getMaxBytes() <= 0 || config.getMaxBytes() >= BYTES_MAX);
+    private static PullLimits of(ConsumerConfiguration config) {
         Duration expiry = config.getMaxExpires();
         Duration ackWait = config.getAckWait();
         return new PullLimits(
                 config.getMaxBatch() > 0 ? (int) config.getMaxBatch() : Integer.MAX_VALUE,
-                limitsBytes ? BYTES_MAX : 0,
+                config.getMaxBytes() > 0 ? config.getMaxBytes() : Long.MAX_VALUE,
                 expiry == null || expiry.isZero() || expiry.compareTo(EXPIRY) > 0 ? EXPIRY : expiry,
                 ackWait == null || config.getAckPolicy() != AckPolicy.Explicit ? Duration.ZERO : ackWait);
     }

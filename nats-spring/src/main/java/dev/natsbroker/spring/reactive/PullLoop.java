@@ -1,7 +1,6 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsClock;
-import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.SerialTask;
 import dev.natsbroker.spring.client.pull.PullRequests;
 import dev.natsbroker.spring.client.pull.PullStatus;
@@ -14,13 +13,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Pulls the messages of one consumer according to a subscriber's demand. It has no thread: each event triggers a {@link #step}, which owns the state.
@@ -38,14 +36,18 @@ final class PullLoop implements ReactiveConsumers.Member {
     private final NatsConnectionFactory connections;
     private final String stream;
     private final String consumer;
+    private final boolean isPartition;
     private final Consumption consumption;
     private final PullBuffer buffer;
+    private final Consumer<Throwable> onFailure;
+
     private final SerialTask steps = new SerialTask(ReactiveThreads.SENDS, this::step);
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final Disposable.Swap lookUp = Disposables.swap();
     private volatile @Nullable PullInbox inbox;
     private CompletableFuture<?> closing = CompletableFuture.completedFuture(true);
     private @Nullable Future<?> timer;
+    private long timerNanos;
     private boolean isLookingUp;
     private boolean hasPulled;
     private int missing;
@@ -56,22 +58,36 @@ final class PullLoop implements ReactiveConsumers.Member {
             NatsConnectionFactory connections,
             String stream,
             String consumer,
+            boolean isPartition,
             Consumption consumption,
-            FluxSink<Pulled> sink) {
+            PullBuffer buffer,
+            Consumer<Throwable> onFailure) {
         this.connections = connections;
         this.stream = stream;
         this.consumer = consumer;
+        this.isPartition = isPartition;
         this.consumption = consumption;
-        this.buffer = new PullBuffer(sink, consumption::isPaused, this::stepIfDue, NatsClock.system()::nanoTime);
+        this.buffer = buffer;
+        this.onFailure = onFailure;
     }
 
-    static Flux<Pulled> pull(
-            NatsConnectionFactory connections, String stream, String consumer, Consumption consumption) {
+    /** Fills the buffer until it is cancelled or fails. */
+    static Flux<Void> pull(
+            NatsConnectionFactory connections,
+            String stream,
+            String consumer,
+            boolean isPartition,
+            Consumption consumption,
+            PullBuffer buffer) {
         return Flux.create(sink -> {
-            PullLoop loop = new PullLoop(connections, stream, consumer, consumption, sink);
+            PullLoop loop = new PullLoop(connections, stream, consumer, isPartition, consumption, buffer, failure -> {
+                if (!sink.isCancelled()) {
+                    sink.error(failure);
+                }
+            });
             consumption.add(loop);
             sink.onDispose(loop::dispose);
-            sink.onRequest(loop.buffer::request);
+            loop.steps.trigger();
         });
     }
 
@@ -89,24 +105,12 @@ final class PullLoop implements ReactiveConsumers.Member {
     @Override
     public void resume() {
         buffer.proceed();
+        steps.trigger();
     }
 
     private void post(Runnable event) {
         events.add(event);
         steps.trigger();
-    }
-
-    /** Called on the subscriber's threads, up to once for each message, so it avoids waking another thread. */
-    private void stepIfDue() {
-        PullInbox current = inbox;
-        if (current != null && (buffer.room() == 0 || current.state() == PullInbox.State.WAITING)) {
-            return;
-        }
-        if (current == null || Schedulers.isInNonBlockingThread()) {
-            steps.trigger();
-        } else {
-            steps.triggerHere();
-        }
     }
 
     private void step() {
@@ -118,34 +122,63 @@ final class PullLoop implements ReactiveConsumers.Member {
         if (lookUp.isDisposed() || consumption.isPaused()) {
             release();
         } else if (current != null && state == PullInbox.State.COMPLETE) {
-            int room = buffer.room();
-            if (room > 0) {
-                current.pull(room);
-                watch(current);
-            }
+            pullFrom(current);
         } else if (current != null && state == PullInbox.State.WAITING) {
             watch(current);
         } else if (!isLookingUp) {
+            buffer.stopWaiting(steps);
+            if (current != null) {
+                current.giveUp();
+            }
             lookUp(); // the inbox stays meanwhile, since its messages may only be delayed
         }
     }
 
+    /** A partition reserves places only for messages that it has, so that an empty one takes none from the others. */
+    private void pullFrom(PullInbox current) {
+        long wanted = isPartition ? current.available() : Long.MAX_VALUE;
+        if (wanted == 0) {
+            buffer.stopWaiting(steps);
+            current.awaitMessage();
+        } else {
+            int places = buffer.reserve(steps, Math.min(wanted, current.batchMax()), isPartition);
+            if (places == 0) {
+                return;
+            }
+            current.pull(places, !isPartition);
+        }
+        watch(current);
+    }
+
     private void watch(PullInbox waiting) {
-        if (timer == null || timer.isDone()) {
-            timer = NatsClock.system().schedule(steps::trigger, waiting.timeLeft(), Runnable::run);
+        Duration left = waiting.timeLeft();
+        long due = NatsClock.system().nanoTime() + left.toNanos();
+        if (timer == null || timerNanos - due > PAUSE.toNanos()) {
+            cancelTimer();
+            timerNanos = due;
+            timer = NatsClock.system().schedule(() -> post(this::cancelTimer), left, Runnable::run);
+        }
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
         }
     }
 
     private CompletableFuture<?> release() {
         closeInbox();
+        cancelTimer();
         return closing.thenRun(buffer::giveBack);
     }
 
     private void closeInbox() {
         PullInbox current = inbox;
         inbox = null;
+        buffer.stopWaiting(steps);
         if (current != null) {
-            closing = current.close();
+            closing = CompletableFuture.allOf(closing, current.close().thenRun(buffer::inboxClosed));
         }
     }
 
@@ -164,30 +197,32 @@ final class PullLoop implements ReactiveConsumers.Member {
 
     private void found(Found found) {
         closeInbox();
+        isLookingUp = false;
+        if (!buffer.tryOpenInbox()) {
+            return;
+        }
         PullRequests requests = new PullRequests(found.connection, connections.getJetStreamOptions(), stream, consumer);
         try {
-            inbox = new PullInbox(found.connection, requests, found.limits, buffer, steps::trigger, this::rejected);
+            inbox = new PullInbox(found.connection, requests, found.limits, buffer, this::post, this::rejected);
             consumption.started();
         } catch (IllegalStateException closed) {
-            // the next look-up tells whether another connection follows
+            buffer.inboxClosed(); // the next look-up tells whether another connection follows
         }
-        isLookingUp = false;
         hasPulled = true;
         missing = 0;
     }
 
     private void notFound(Throwable failure) {
-        boolean isMissing = Outages.hasCode(failure, ErrorCodes.CONSUMER_NOT_FOUND)
-                || Outages.hasCode(failure, ErrorCodes.STREAM_NOT_FOUND);
+        boolean isMissing = Outages.isMissing(failure);
         boolean isOutage = Outages.isUnanswered(failure) && connections.getStatus() == Connection.Status.CONNECTED;
         if (consumption.isPaused() || (hasPulled && (isOutage || (isMissing && ++missing < MISSING_MAX)))) {
             isLookingUp = false;
         } else {
-            buffer.fail(failure);
+            onFailure.accept(failure);
         }
     }
 
     private void rejected(PullStatus status) {
-        buffer.fail(new JetStreamException(PullLimits.failure(stream, consumer, status.toString()), 0, null));
+        onFailure.accept(new JetStreamException(PullLimits.failure(stream, consumer, status.toString()), 0, null));
     }
 }

@@ -29,7 +29,8 @@ public interface ReactiveJetStreamOperations {
     /**
      * Consumes from an existing pull consumer. Messages are pulled in batches, no more than the subscriber has requested, and each must be
      * acknowledged through its {@link ReactiveDelivery}. The flux waits while the server is unavailable, but fails if the consumer is deleted. On
-     * cancellation, messages that were pulled but not emitted are nak'd. Of a partitioned stream, one message of each partition is pulled in advance.
+     * cancellation, messages that were pulled but not emitted are nak'd; they are never more than the subscriber has received. At shutdown, it fails
+     * with a {@link dev.natsbroker.spring.core.ConnectionStoppedException}.
      */
     <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, Class<T> type);
 

@@ -92,9 +92,16 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
     public <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, Class<T> type) {
         return Flux.defer(() -> {
             Consumption consumption = new Consumption(connections, observations, stream, consumer);
-            StreamPulls pulls = new StreamPulls(
-                    partitions, stream, consumer, name -> PullLoop.pull(connections, name, consumer, consumption));
-            return consumption.deliver(pulls.messages(), converters, type);
+            return consumption.deliver(buffer -> pulls(stream, consumer, consumption, buffer), converters, type);
         });
+    }
+
+    private Flux<Void> pulls(String stream, String consumer, Consumption consumption, PullBuffer buffer) {
+        StreamPulls pulls = new StreamPulls(
+                partitions,
+                stream,
+                consumer,
+                (name, isPartition) -> PullLoop.pull(connections, name, consumer, isPartition, consumption, buffer));
+        return new Outages(connections).onceDeclared(stream, pulls.run());
     }
 }

@@ -7,13 +7,19 @@ import dev.natsbroker.spring.partition.ReadableStreams;
 import io.nats.client.api.StreamInfo;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Pulls a consumer from a stream or its partitions, and follows when it gets some, or more. */
-record StreamPulls(PartitionChecks checks, String stream, String consumer, Function<String, Flux<Pulled>> pulls) {
-    Flux<Pulled> messages() {
+record StreamPulls(PartitionChecks checks, String stream, String consumer, Source pulls) {
+
+    interface Source {
+
+        /** Pulls from one stream until it is cancelled or fails. */
+        Flux<Void> from(String stream, boolean isPartition);
+    }
+
+    Flux<Void> run() {
         return Flux.defer(this::fromWhole)
                 .onErrorResume(
                         failure -> Outages.hasCode(failure, ErrorCodes.STREAM_NOT_FOUND),
@@ -22,10 +28,10 @@ record StreamPulls(PartitionChecks checks, String stream, String consumer, Funct
                                 .flatMapMany(this::fromPartitions));
     }
 
-    private Flux<Pulled> fromWhole() {
+    private Flux<Void> fromWhole() {
         AtomicReference<Partitioning> found = new AtomicReference<>();
         Mono<Partitioning> successor = checks.successorOf(stream);
-        return pulls.apply(stream)
+        return pulls.from(stream, false)
                 .takeUntilOther(successor
                         .onErrorComplete()
                         .concatWith(checks.successorsOf(stream))
@@ -36,7 +42,7 @@ record StreamPulls(PartitionChecks checks, String stream, String consumer, Funct
                         missing -> successor.switchIfEmpty(Mono.error(missing)).flatMapMany(this::fromPartitions));
     }
 
-    private Flux<Pulled> fromPartitions(Partitioning first) {
+    private Flux<Void> fromPartitions(Partitioning first) {
         return checks.<ReadableStreams>ask(
                         connection -> new ReadableStreams(connection, JetStreamApi.optionsOf(connection), consumer))
                 .flatMapMany(readable -> namesIn(readable, first)
@@ -44,12 +50,13 @@ record StreamPulls(PartitionChecks checks, String stream, String consumer, Funct
                 .flatMapIterable(names -> names)
                 .distinct()
                 .flatMap(
-                        name -> name.equals(stream) ? pullRetired() : pulls.apply(name), Partitioning.COUNT_MAX + 1, 1);
+                        name -> name.equals(stream) ? pullRetired() : pulls.from(name, true),
+                        Partitioning.COUNT_MAX + 1);
     }
 
     /** It may be deleted once it has been read. */
-    private Flux<Pulled> pullRetired() {
-        return pulls.apply(stream)
+    private Flux<Void> pullRetired() {
+        return pulls.from(stream, true)
                 .onErrorResume(failure -> checks.<StreamInfo>ask(
                                 connection -> PartitionChecks.lookUp(connection).infoOf(stream))
                         .flatMap(present -> Mono.error(failure)));

@@ -111,7 +111,14 @@ public final class TopologyProvisioner implements SmartLifecycle {
     @Override
     public void start() {
         running = true;
-        provisionAtStart();
+        setPending(provision.mayCreate());
+        try {
+            provisionAtStart();
+        } finally {
+            if (late == null) {
+                setPending(false);
+            }
+        }
         if (connectionFactory instanceof DefaultNatsConnectionFactory own) {
             own.setBeforeUse(null); // nothing is left for createMissing
         }
@@ -138,6 +145,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
                 provision(connection, options, missing.streams(), missing.consumers());
             });
         } catch (NatsException | TimeoutException e) {
+            setPending(e instanceof TimeoutException); // the start tries again
             log.warn("A bean uses the connection before all declared streams and consumers exist: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -171,6 +179,19 @@ public final class TopologyProvisioner implements SmartLifecycle {
             throw e.getCause() instanceof NatsException failure ? failure : new NatsException("No connection", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Lets a reactive consumer wait for a stream or consumer that is missing only for now. */
+    private void setPending(boolean isPending) {
+        if (connectionFactory instanceof DefaultNatsConnectionFactory own) {
+            List<String> names = new ArrayList<>(topology.streams().keySet());
+            topology.consumers().forEach(consumer -> names.add(consumer.stream()));
+            if (isPending) {
+                own.pendingDeclarations().add(names);
+            } else {
+                own.pendingDeclarations().remove(names);
+            }
         }
     }
 
@@ -223,6 +244,8 @@ public final class TopologyProvisioner implements SmartLifecycle {
             log.debug("Stopped before the declared streams and consumers were provisioned");
         } catch (ExecutionException e) {
             log.error("Declared streams and consumers are not provisioned: there will be no connection", e.getCause());
+        } finally {
+            setPending(false);
         }
     }
 

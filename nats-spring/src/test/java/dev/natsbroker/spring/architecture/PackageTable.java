@@ -44,6 +44,7 @@ final class PackageTable {
                 "bucket",
                 "core",
                 "core.connection",
+                "listener.jetstream.source",
                 "observation",
                 "kv",
                 "object",

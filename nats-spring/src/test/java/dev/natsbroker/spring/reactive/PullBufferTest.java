@@ -36,7 +36,7 @@ class PullBufferTest {
         List<Message> messages =
                 Stream.<Message>generate(Delivered::new).limit(MESSAGES).toList();
         return Duration.ofNanos(Flux.<Pulled>create(sink -> {
-                    PullBuffer buffer = new PullBuffer(sink, () -> false, () -> {}, now::get);
+                    PullBuffer buffer = new PullBuffer(sink, () -> false, now::get);
                     sink.onRequest(buffer::request);
                     buffer.add(messages, ACK_WAIT);
                 })

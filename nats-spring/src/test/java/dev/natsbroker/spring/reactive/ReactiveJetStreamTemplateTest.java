@@ -207,15 +207,19 @@ class ReactiveJetStreamTemplateTest {
                         .filterSubject("orders.once")
                         .ackPolicy(AckPolicy.None)
                         .build());
-        publish("once", 3);
+        publish("once", 4);
         DefaultNatsConnectionFactory connections =
                 new DefaultNatsConnectionFactory("own", nats::options, BrokerFixture.SETTINGS);
         try {
             Flux<?> deliveries = new ReactiveJetStreamTemplate(connections, new PayloadConverters())
                     .consume("ORDERS", "once", byte[].class)
-                    .doOnNext(delivery -> connections.reactiveConsumers().stop(LIMIT));
+                    .skip(2) // the window now has two places
+                    .doOnNext(delivery -> {
+                        await().until(() -> info("once").getNumPending() == 0);
+                        connections.reactiveConsumers().stop(LIMIT);
+                    });
 
-            assertThat(deliveries.take(3).count().block(LIMIT)).isEqualTo(3);
+            assertThat(deliveries.take(2).count().block(LIMIT)).isEqualTo(2);
         } finally {
             connections.destroy();
         }

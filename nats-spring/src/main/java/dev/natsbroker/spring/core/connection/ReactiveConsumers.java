@@ -28,6 +28,7 @@ public final class ReactiveConsumers {
 
     private final Set<Member> members = ConcurrentHashMap.newKeySet();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<?>> closing = new ConcurrentHashMap<>();
     private volatile boolean isStopped;
 
     public void add(Member member) {
@@ -36,6 +37,17 @@ public final class ReactiveConsumers {
 
     public void remove(Member member) {
         members.remove(member);
+    }
+
+    /** A cancelled subscription to a consumer has a pull request open until {@code closed} completes. */
+    public void closing(String consumer, CompletableFuture<?> closed) {
+        CompletableFuture<?> all = closing.merge(consumer, closed, CompletableFuture::allOf);
+        all.thenRun(() -> closing.remove(consumer, all));
+    }
+
+    /** Completes when the subscriptions to a consumer that are cancelled now get no further messages. */
+    public CompletableFuture<?> whenClosed(String consumer) {
+        return closing.getOrDefault(consumer, CompletableFuture.completedFuture(true));
     }
 
     public void failed(String consumer, String reason) {

@@ -7,7 +7,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Divides the bytes that may be in transit on a connection among its listeners. A server closes a client for which it buffers more than
+ * Divides the bytes that may be in transit on a connection among its listeners and reactive consumers. A server closes a client for which it buffers more than
  * {@code max_pending}, 64 MB by default, as a slow consumer.
  *
  * <p>Requests that wait at the server for messages get a small share each, since all of them may be served at once. Requests for more than
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class ConnectionBudget {
     /** The bytes that a request may ask for in its turn. */
-    static final long TURN_BYTES = 4 << 20;
+    public static final long TURN_BYTES = 4 << 20;
 
     private static final long ALL_TURNS_BYTES = 16 << 20;
     private static final long ALL_SHARES_BYTES = 8 << 20;
@@ -26,7 +26,7 @@ public final class ConnectionBudget {
     private static final Map<Connection, ConnectionBudget> BUDGETS = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** For pull requests of {@link #TURN_BYTES}, or of one message of any size. */
-    final Turns pulls;
+    public final Turns pulls;
 
     /** For reading one stored message. */
     public final Turns reads;
@@ -43,16 +43,16 @@ public final class ConnectionBudget {
         return BUDGETS.computeIfAbsent(connection, each -> new ConnectionBudget(each.getMaxPayload()));
     }
 
-    void addSource() {
+    public void addSource() {
         sources.incrementAndGet();
     }
 
-    void removeSource() {
+    public void removeSource() {
         sources.decrementAndGet();
     }
 
     /** The bytes that a request may ask for without a turn. A source has up to two such requests. */
-    long share() {
+    public long share() {
         return Math.max(SHARE_MIN, Math.min(SHARE_MAX, ALL_SHARES_BYTES / Math.max(1, sources.get())));
     }
 }
