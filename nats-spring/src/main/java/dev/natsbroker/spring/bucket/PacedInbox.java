@@ -22,11 +22,14 @@ final class PacedInbox {
     private volatile boolean isOpen;
     private boolean hasCaughtUp;
 
-    PacedInbox(Connection connection, String subject, WatchPace pace, Consumer<Message> handler) {
+    PacedInbox(Connection connection, String subject, WatchPace pace, WatchFlow flow, Consumer<Message> handler) {
         this.pace = pace;
         this.handler = handler;
         this.handling = new SerialTask(pace.callbacks, this::handle);
-        this.unsubscribe = SharedDispatcher.subscribe(connection, subject, null, this::add);
+        this.unsubscribe = SharedDispatcher.subscribe(connection, subject, null, message -> {
+            flow.arrived(message);
+            add(message);
+        });
     }
 
     void start(boolean hasBacklog) {

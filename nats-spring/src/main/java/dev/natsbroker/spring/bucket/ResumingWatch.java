@@ -42,6 +42,9 @@ public abstract class ResumingWatch implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 250;
 
+    /** What a server sends to a new consumer before it waits for flow control, apart from one more message. */
+    private static final long FIRST_WINDOW_BYTES = 2 << 20;
+
     private final boolean updatesOnly;
     private final ReentrantLock delivery = new ReentrantLock();
     private final ReentrantLock beginning = new ReentrantLock();
@@ -172,7 +175,7 @@ public abstract class ResumingWatch implements AutoCloseable {
                 () -> deliver(number, onCurrent),
                 () -> resumeLater(connection));
         try {
-            ConsumerInfo created = jetStream.createConsumer(target.stream(), opened.configure(consumer));
+            ConsumerInfo created = createInTurn(target, stream, opened.configure(consumer));
             if (number > 1 && from > 1 && position.follow(jetStream.getStreamInfo(target.stream()))) {
                 throw new NatsException(target.failure("resume a watch") + ": the bucket was replaced meanwhile");
             }
@@ -185,6 +188,29 @@ public abstract class ResumingWatch implements AutoCloseable {
             throw e;
         }
         begun(opened::close);
+    }
+
+    /** The response arrives behind what earlier consumers have sent, so only a few first windows are in transit at a time. */
+    private static ConsumerInfo createInTurn(BucketTarget target, StreamInfo stream, ConsumerConfiguration consumer)
+            throws IOException, JetStreamApiException {
+        Connection connection = target.connection();
+        long bytes = Math.min(stream.getStreamState().getByteCount(), FIRST_WINDOW_BYTES + connection.getMaxPayload());
+        ByteTurns.Turn turn;
+        try {
+            turn = BucketBudget.of(connection)
+                    .reads()
+                    .await(() -> bytes, connection.getOptions().getConnectionTimeout());
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
+        try {
+            ConsumerInfo created =
+                    connection.jetStreamManagement(target.options()).createConsumer(target.stream(), consumer);
+            turn.end(true);
+            return created;
+        } finally {
+            turn.end(false);
+        }
     }
 
     private long startIn(long lastSequence) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 
 /**
@@ -32,9 +33,18 @@ public final class SnapshotCollector<T> implements Watcher<T> {
      * @throws IOException if the timeout elapses
      */
     public List<T> await(Duration timeout) throws IOException, InterruptedException {
+        return await(timeout, () -> 0);
+    }
+
+    /** Waits longer while {@code progress} grows, which counts the turns of those that are ahead. */
+    List<T> await(Duration timeout, LongSupplier progress) throws IOException, InterruptedException {
         List<T> entries = new ArrayList<>();
         while (true) {
+            long before = progress.getAsLong();
             Optional<T> next = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (next == null && progress.getAsLong() > before) {
+                continue;
+            }
             if (next == null) {
                 throw new IOException(
                         "No further entry arrived within " + timeout + " after " + entries.size() + " entries");

@@ -37,6 +37,7 @@ final class WatchSubscription {
     private final Runnable onCurrent;
     private final Runnable onLost;
     private final String inbox;
+    private final WatchFlow flow;
     private final @Nullable Dispatcher dispatcher;
     private final @Nullable PacedInbox paced;
     private final CountDownLatch started = new CountDownLatch(1);
@@ -65,13 +66,15 @@ final class WatchSubscription {
         this.onCurrent = onCurrent;
         this.onLost = onLost;
         this.inbox = connection.createInbox();
-        this.paced = pace == null ? null : new PacedInbox(connection, inbox, pace, this::onMessage);
+        this.flow = new WatchFlow(connection);
+        this.paced = pace == null ? null : new PacedInbox(connection, inbox, pace, flow, this::onMessage);
         this.dispatcher = pace == null ? subscribeOnOwnThread() : null;
     }
 
     private Dispatcher subscribeOnOwnThread() {
         Dispatcher own = connection.createDispatcher(message -> {
             started.await();
+            flow.arrived(message);
             onMessage(message);
         });
         own.setPendingLimits(0, 0);
@@ -115,7 +118,7 @@ final class WatchSubscription {
             if (status == null) {
                 onDelivery(message);
             } else if (status.isFlowControl()) {
-                connection.publish(message.getReplyTo(), new byte[0]);
+                flow.answer(message.getReplyTo());
             } else if (status.isHeartbeat()) {
                 onHeartbeat(message.getHeaders());
             }
@@ -143,7 +146,7 @@ final class WatchSubscription {
         }
         String stalled = headers.getFirst(NatsJetStreamConstants.CONSUMER_STALLED_HDR);
         if (stalled != null) {
-            connection.publish(stalled, new byte[0]);
+            flow.answer(stalled);
         }
     }
 
@@ -157,6 +160,9 @@ final class WatchSubscription {
 
     /** Heartbeats wait behind a running callback, and a reconnect replaces the subscription anyway. */
     private void checkHeartbeat() {
+        if (handling && paced == null) {
+            flow.endWindow(); // its end waits behind the callback too
+        }
         if (!handling
                 && (paced == null || paced.isEmpty())
                 && System.nanoTime() - heardNanos > SILENCE_MAX.toNanos()
@@ -174,6 +180,7 @@ final class WatchSubscription {
     /** Unsubscribes, which interrupts a running callback. The server removes the consumer when it has no subscriber. */
     void close() {
         lost.set(true);
+        flow.close();
         Future<?> scheduled = checks;
         if (scheduled != null) {
             scheduled.cancel(false);

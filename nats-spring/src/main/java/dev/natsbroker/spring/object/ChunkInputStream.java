@@ -2,39 +2,31 @@ package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketTarget;
-import io.nats.client.ConsumeOptions;
-import io.nats.client.IterableConsumer;
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamStatusCheckedException;
-import io.nats.client.Message;
 import io.nats.client.api.ObjectInfo;
-import io.nats.client.api.OrderedConsumerConfiguration;
 import io.nats.client.support.Digester;
-import io.nats.client.support.NatsObjectStoreUtil;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an object's chunks on demand, prefetching a few, and verifies size and digest at the end (ADR-20). Not thread-safe. */
 final class ChunkInputStream extends InputStream {
-    private static final int CHUNKS_AHEAD = 16;
-    private static final long BYTES_AHEAD = 2 << 20;
     private static final byte[] NONE = {};
 
     private final BucketTarget target;
     private final ObjectInfo info;
     private final Digester digester;
     private final Duration timeout;
-    private @Nullable IterableConsumer consumer;
+    private volatile @Nullable ChunkPulls pulls;
     private byte[] chunk = NONE;
     private int position;
     private long chunksRead;
     private long bytesRead;
     private boolean checked;
-    private boolean closed;
+    private volatile boolean closed;
 
     ChunkInputStream(BucketTarget target, ObjectInfo info) throws IOException {
         this.target = target;
@@ -43,27 +35,33 @@ final class ChunkInputStream extends InputStream {
         try {
             this.digester = new Digester();
             if (info.getChunks() > 0) {
-                this.consumer = consume();
+                pull(openAfter(0));
             }
         } catch (NatsException | NoSuchAlgorithmException e) {
+            close();
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private IterableConsumer consume() {
-        return target.call("read object '" + info.getObjectName() + "'", this::openConsumer);
+    private ChunkPulls openAfter(long sequence) {
+        ChunkPulls opened =
+                target.call(action(), () -> new ChunkPulls(target, info, info.getChunks() - chunksRead, sequence));
+        pulls = opened;
+        if (closed) {
+            opened.close();
+        }
+        return opened;
     }
 
-    private IterableConsumer openConsumer() throws IOException, JetStreamApiException {
-        String chunks = NatsObjectStoreUtil.toChunkPrefix(target.bucket()) + info.getNuid();
-        long fitting = BYTES_AHEAD / Math.max(1, info.getSize() / info.getChunks());
-        ConsumeOptions ahead = ConsumeOptions.builder()
-                .batchSize((int) Math.max(2, Math.min(CHUNKS_AHEAD, fitting)))
-                .build();
-        return target.connection()
-                .getStreamContext(target.stream(), target.options())
-                .createOrderedConsumer(new OrderedConsumerConfiguration().filterSubject(chunks))
-                .iterate(ahead);
+    private ChunkPulls pull(ChunkPulls open) {
+        return target.call(action(), () -> {
+            open.pull();
+            return open;
+        });
+    }
+
+    private String action() {
+        return "read object '" + info.getObjectName() + "'";
     }
 
     @Override
@@ -109,23 +107,36 @@ final class ChunkInputStream extends InputStream {
         return true;
     }
 
+    /** Tries once more with a new consumer, because the server removes the consumer of a reader that pauses. */
     private byte[] next() throws IOException {
+        ChunkPulls open = Objects.requireNonNull(pulls);
         try {
-            Message message = consumer == null ? null : consumer.nextMessage(timeout);
-            if (message == null) {
-                throw damaged("chunk " + (chunksRead + 1) + " of " + info.getChunks() + " did not come within "
-                        + timeout + " (the connection is " + target.connection().getStatus() + ")");
+            byte[] data = pull(open).next();
+            if (data == null && !closed) {
+                open.close();
+                data = pull(openAfter(open.sequence())).next();
             }
-            return message.getData();
-        } catch (JetStreamStatusCheckedException e) {
-            throw new IOException(
-                    target.failure("read object '" + info.getObjectName() + "'") + ": " + e.getMessage(), e);
+            if (data == null) {
+                throw late();
+            }
+            return data;
+        } catch (NatsException e) {
+            IOException failure = Thread.currentThread().isInterrupted()
+                    ? new InterruptedIOException("Interrupted while reading a chunk")
+                    : late();
+            failure.addSuppressed(e);
+            throw failure;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             InterruptedIOException interrupted = new InterruptedIOException("Interrupted while reading a chunk");
             interrupted.initCause(e);
             throw interrupted;
         }
+    }
+
+    private DamagedObjectException late() {
+        return damaged("chunk " + (chunksRead + 1) + " of " + info.getChunks() + " did not come within " + timeout
+                + " (the connection is " + target.connection().getStatus() + ")");
     }
 
     private void check() throws IOException {
@@ -147,18 +158,14 @@ final class ChunkInputStream extends InputStream {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         if (closed) {
             return;
         }
         closed = true;
-        IterableConsumer open = consumer;
+        ChunkPulls open = pulls;
         if (open != null) {
-            try {
-                open.close();
-            } catch (Exception e) {
-                throw new IOException("Cannot stop reading object '" + info.getObjectName() + "'", e);
-            }
+            open.close();
         }
     }
 }

@@ -1,25 +1,30 @@
 package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.bucket.BucketListing;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.InvalidNameException;
 import dev.natsbroker.spring.bucket.WatchPace;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.ObjectStore;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.ObjectInfo;
 import io.nats.client.api.ObjectLink;
 import io.nats.client.api.ObjectMeta;
 import io.nats.client.api.ObjectStoreStatus;
 import io.nats.client.api.ObjectStoreWatchOption;
 import io.nats.client.support.NatsJetStreamClientError;
+import io.nats.client.support.NatsObjectStoreUtil;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.WritableResource;
@@ -109,8 +114,12 @@ final class DefaultObjectBucket implements ObjectBucket, AsyncObjectBucket {
 
     @Override
     public ObjectUpload upload(String objectName) {
-        info(objectName); // fails for a missing store before any content is read
-        return new ObjectUpload(this, template.target(name), objectName);
+        requireObject(objectName);
+        ObjectStore found = call("put object '" + objectName + "'", store -> {
+            store.getStatus(); // fails for a missing store before any content is read
+            return store;
+        });
+        return new ObjectUpload(found, template.target(name), objectName);
     }
 
     @Override
@@ -127,8 +136,14 @@ final class DefaultObjectBucket implements ObjectBucket, AsyncObjectBucket {
 
     @Override
     public List<ObjectInfo> list() {
-        Duration timeout = template.target(name).connection().getOptions().getConnectionTimeout();
-        return call("list objects", store -> StoreSnapshot.read(store, timeout));
+        BucketTarget target = template.target(name);
+        ConsumerConfiguration latest = ConsumerConfiguration.builder()
+                .filterSubject(NatsObjectStoreUtil.toMetaStreamSubject(name))
+                .deliverPolicy(DeliverPolicy.LastPerSubject)
+                .build();
+        return target.call("list objects", () -> BucketListing.read(target, latest, ObjectInfo::new)).stream()
+                .filter(info -> !info.isDeleted())
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.NUID;
+import io.nats.client.ObjectStore;
 import io.nats.client.Options;
 import io.nats.client.PurgeOptions;
 import io.nats.client.api.ObjectInfo;
@@ -41,7 +42,7 @@ public final class ObjectUpload {
 
     private static final Logger log = LoggerFactory.getLogger(ObjectUpload.class);
 
-    private final ObjectBucket bucket;
+    private final ObjectStore store;
     private final BucketTarget target;
     private final String objectName;
     private final String action;
@@ -55,8 +56,8 @@ public final class ObjectUpload {
     private boolean mayBeCommitted;
     private boolean isAborted;
 
-    ObjectUpload(ObjectBucket bucket, BucketTarget target, String objectName) {
-        this.bucket = bucket;
+    ObjectUpload(ObjectStore store, BucketTarget target, String objectName) {
+        this.store = store;
         this.target = target;
         this.objectName = objectName;
         this.action = "put object '" + objectName + "'";
@@ -112,7 +113,7 @@ public final class ObjectUpload {
     public ObjectInfo commit() {
         return locked(() -> {
             requireOpen();
-            ObjectInfo replaced = bucket.info(objectName);
+            ObjectInfo replaced = store.getInfo(objectName);
             ObjectInfo info = ObjectInfo.builder(target.bucket(), objectName)
                     .nuid(nuid)
                     .size(bytes)

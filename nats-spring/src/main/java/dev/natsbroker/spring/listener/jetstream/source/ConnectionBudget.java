@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@code max_pending}, 64 MB by default, as a slow consumer.
  *
  * <p>Requests that wait at the server for messages get a small share each, since all of them may be served at once. Requests for more than
- * that take turns.
+ * that take turns. Buckets have a {@code BucketBudget} of their own.
  *
  * <p>Thread-safe.
  */
@@ -36,7 +36,7 @@ public final class ConnectionBudget {
     private ConnectionBudget(long maxPayload) {
         int atATime = (int) Math.max(1, ALL_TURNS_BYTES / Math.max(TURN_BYTES, maxPayload));
         this.pulls = new Turns(atATime);
-        this.reads = new Turns(atATime);
+        this.reads = new Turns((int) Math.max(1, Math.min(atATime, TURN_BYTES / Math.max(1, maxPayload))));
     }
 
     public static ConnectionBudget of(Connection connection) {

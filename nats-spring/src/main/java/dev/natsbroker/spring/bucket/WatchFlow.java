@@ -1,0 +1,78 @@
+package dev.natsbroker.spring.bucket;
+
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the flow control of a watch's consumer. Each answer lets the server send a window of up to 32 MB, so the watches of a connection
+ * that have a backlog take turns. Thread-safe.
+ */
+final class WatchFlow {
+    private final Connection connection;
+    private final ByteTurns windows;
+    private final AtomicReference<ByteTurns.@Nullable Turn> turn = new AtomicReference<>();
+    private volatile String answered = "";
+    private volatile boolean hasBacklog;
+    private volatile boolean isClosed;
+
+    WatchFlow(Connection connection) {
+        this.connection = connection;
+        this.windows = BucketBudget.of(connection).windows();
+    }
+
+    /** Call this as early as possible for each message. A status, or the last message of a backlog, ends a window. Does not block. */
+    void arrived(Message message) {
+        if (!message.isStatusMessage()) {
+            hasBacklog = message.metaData().pendingCount() > 0;
+        }
+        if (message.isStatusMessage() || !hasBacklog) {
+            endWindow();
+        }
+    }
+
+    /** Answers a request now or in its turn. Heartbeats repeat a request that is still waiting. */
+    void answer(String subject) {
+        if (turn.get() != null && subject.equals(answered)) {
+            return;
+        }
+        answered = subject;
+        ByteTurns.Turn next = hasBacklog ? windows.take(() -> 1) : null;
+        end(turn.getAndSet(next));
+        if (next == null) {
+            send(subject);
+        } else if (isClosed) {
+            close();
+        } else {
+            next.begun()
+                    .thenRunAsync(() -> send(subject), connection.getOptions().getExecutor());
+        }
+    }
+
+    private void send(String subject) {
+        connection.publish(subject, new byte[0]);
+        if (!hasBacklog) {
+            endWindow();
+        }
+    }
+
+    /** Passes the turn on if it has begun. */
+    void endWindow() {
+        ByteTurns.Turn own = turn.get();
+        if (own != null && own.begun().isDone() && turn.compareAndSet(own, null)) {
+            own.end(true);
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        end(turn.getAndSet(null));
+    }
+
+    private static void end(ByteTurns.@Nullable Turn own) {
+        if (own != null) {
+            own.end(true);
+        }
+    }
+}
