@@ -5,6 +5,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.api.KeyValueWatchOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,10 @@ public interface AsyncKeyValueBucket<T> extends KeyValueBucket<T> {
     /**
      * Requests the latest entry of a key, once. The result decodes the entry, which may block.
      *
+     * @param sender sends the request in its turn, so that this method does not block
      * @return a future that fails if {@link KeyValueBucket#getEntry} has to open the bucket, retry, or explain an error
      */
-    CompletableFuture<Supplier<@Nullable BucketEntry<T>>> tryGetEntry(String key);
+    CompletableFuture<Supplier<@Nullable BucketEntry<T>>> tryGetEntry(String key, Executor sender);
 
     /** Blocks until the watch has started. Without a pace, the watch has its own thread. */
     BucketWatch watch(

@@ -1,7 +1,9 @@
 package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.bucket.BucketListing;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.LastMessages;
 import dev.natsbroker.spring.core.LeaderWait;
@@ -15,15 +17,19 @@ import io.nats.client.KeyValueOptions;
 import io.nats.client.MessageTtl;
 import io.nats.client.PublishOptions;
 import io.nats.client.PurgeOptions;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.KeyValueConfiguration;
-import io.nats.client.api.MessageInfo;
+import io.nats.client.api.KeyValueEntry;
+import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.Mirror;
 import io.nats.client.support.NatsKeyValueUtil;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +51,7 @@ final class OpenBucket {
     private final JetStream jetStream;
     private final KeyValueConfiguration configuration;
     private final String writePrefix;
+    private final ValueReads reads;
 
     private OpenBucket(BucketTarget target, KeyValueOptions options)
             throws IOException, JetStreamApiException, InterruptedException {
@@ -54,6 +61,7 @@ final class OpenBucket {
         this.jetStream = target.connection().jetStream(target.options());
         this.configuration = keyValue.getStatus().getConfiguration();
         this.writePrefix = writePrefix(target, configuration.getMirror());
+        this.reads = new ValueReads(target.connection(), configuration.getBackingConfig(), requestTimeout());
     }
 
     static OpenBucket open(Connection connection, String bucket, KeyValueOptions options) {
@@ -73,6 +81,10 @@ final class OpenBucket {
 
     KeyValue keyValue() {
         return keyValue;
+    }
+
+    ValueReads reads() {
+        return reads;
     }
 
     Connection connection() {
@@ -141,10 +153,55 @@ final class OpenBucket {
                         : NatsKeyValueUtil.trimPrefix(mirror.getName()));
     }
 
-    CompletableFuture<Optional<MessageInfo>> requestLast(String key) {
+    CompletableFuture<@Nullable KeyValueEntry> requestLast(String key) {
+        if (connection().getStatus() != Connection.Status.CONNECTED) {
+            return CompletableFuture.failedFuture(new NatsException("The connection was lost before the read's turn"));
+        }
         String subject = readPrefix(target.bucket(), configuration.getMirror()) + key;
         return LastMessages.request(
-                connection(), target.options(), configuration.getBackingConfig(), subject, requestTimeout());
+                        connection(), target.options(), configuration.getBackingConfig(), subject, requestTimeout())
+                .<@Nullable KeyValueEntry>thenApply(
+                        last -> last.map(KeyValueEntry::new).orElse(null));
+    }
+
+    /** Reads the entries of the keys that match, with or without their values. */
+    List<KeyValueEntry> list(List<String> filters, DeliverPolicy policy, boolean headersOnly)
+            throws IOException, InterruptedException {
+        String prefix = readPrefix(target.bucket(), configuration.getMirror());
+        ConsumerConfiguration selection = ConsumerConfiguration.builder()
+                .filterSubjects(filters.stream().map(filter -> prefix + filter).toList())
+                .headersOnly(headersOnly)
+                .deliverPolicy(policy)
+                .build();
+        return BucketListing.read(target, selection, KeyValueEntry::new);
+    }
+
+    /** Writes a value unless the key has one. */
+    long create(String key, byte[] value, @Nullable Duration timeToLive)
+            throws IOException, JetStreamApiException, InterruptedException {
+        try {
+            return write(key, value, 0, timeToLive);
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() != ErrorCodes.WRONG_LAST_SEQUENCE) {
+                throw e;
+            }
+            KeyValueEntry last = reads.read(() -> awaitLast(key));
+            if (last != null && last.getOperation() == KeyValueOperation.PUT) {
+                throw e;
+            }
+            return write(key, value, last == null ? 0 : last.getRevision(), timeToLive);
+        }
+    }
+
+    /** Unlike the client library's get, this returns the marker of a deletion. */
+    private @Nullable KeyValueEntry awaitLast(String key) throws IOException {
+        try {
+            return requestLast(key).get();
+        } catch (ExecutionException e) {
+            throw new IOException("No response with the key's last entry", e.getCause());
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
     }
 
     /** Writes a value; the client library has no update with a time to live. */

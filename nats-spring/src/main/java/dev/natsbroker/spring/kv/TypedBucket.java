@@ -7,16 +7,17 @@ import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.KeyValueStatus;
 import io.nats.client.api.KeyValueWatchOption;
-import io.nats.client.api.MessageInfo;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -54,7 +55,9 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     public @Nullable BucketEntry<T> getEntry(String key) {
         requireKey(key);
         KeyValueEntry entry = template.<@Nullable KeyValueEntry>read(
-                name, "get key '" + key + "'", bucket -> bucket.keyValue().get(key));
+                name,
+                "get key '" + key + "'",
+                bucket -> bucket.reads().read(() -> bucket.keyValue().get(key)));
         return entry == null ? null : decode(entry, false);
     }
 
@@ -64,7 +67,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
         KeyValueEntry entry = template.<@Nullable KeyValueEntry>read(
                 name,
                 "get key '" + key + "' at revision " + revision,
-                bucket -> bucket.keyValue().get(key, revision));
+                bucket -> bucket.reads().read(() -> bucket.keyValue().get(key, revision)));
         return entry == null ? null : decode(entry, false);
     }
 
@@ -74,17 +77,19 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     }
 
     @Override
-    public CompletableFuture<Supplier<@Nullable BucketEntry<T>>> tryGetEntry(String key) {
+    public CompletableFuture<Supplier<@Nullable BucketEntry<T>>> tryGetEntry(String key, Executor sender) {
         requireKey(key);
         OpenBucket bucket = template.ifOpen(name);
         if (bucket == null) {
             return CompletableFuture.failedFuture(new NatsException("Bucket '" + name + "' is not open"));
         }
-        return bucket.requestLast(key).thenApply(last -> decoderOf(last.orElse(null)));
+        CompletableFuture<@Nullable KeyValueEntry> read = bucket.reads().request(() -> bucket.requestLast(key), sender);
+        CompletableFuture<Supplier<@Nullable BucketEntry<T>>> decoder = read.thenApply(this::decoderOf);
+        decoder.whenComplete((result, failure) -> read.cancel(false));
+        return decoder;
     }
 
-    private Supplier<@Nullable BucketEntry<T>> decoderOf(@Nullable MessageInfo last) {
-        KeyValueEntry entry = last == null ? null : new KeyValueEntry(last);
+    private Supplier<@Nullable BucketEntry<T>> decoderOf(@Nullable KeyValueEntry entry) {
         return () -> entry == null || entry.getOperation() != KeyValueOperation.PUT ? null : decode(entry, false);
     }
 
@@ -117,11 +122,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     private long createFor(String key, T value, @Nullable Duration timeToLive) {
         byte[] payload = encode(key, value);
         try {
-            return template.call(name, "create key '" + key + "'", bucket -> {
-                bucket.requireSize(key, payload);
-                return bucket.keyValue()
-                        .create(key, payload, timeToLive == null ? null : bucket.messageTtl(key, timeToLive));
-            });
+            return template.call(name, "create key '" + key + "'", bucket -> bucket.create(key, payload, timeToLive));
         } catch (JetStreamException e) {
             throw isWrongSequence(e) ? new KeyExistsException(name, key, e) : e;
         }
@@ -224,15 +225,10 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
         return template.call(
                 name,
                 "list keys " + wanted,
-                bucket ->
-                        BucketSnapshot.read(
-                                        bucket,
-                                        wanted,
-                                        KeyValueWatchOption.IGNORE_DELETE,
-                                        KeyValueWatchOption.META_ONLY)
-                                .stream()
-                                .map(KeyValueEntry::getKey)
-                                .toList());
+                bucket -> bucket.list(wanted, DeliverPolicy.LastPerSubject, true).stream()
+                        .filter(entry -> entry.getOperation() == KeyValueOperation.PUT)
+                        .map(KeyValueEntry::getKey)
+                        .toList());
     }
 
     @Override
@@ -241,7 +237,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
         List<KeyValueEntry> entries = template.call(
                 name,
                 "read the history of key '" + key + "'",
-                bucket -> BucketSnapshot.read(bucket, List.of(key), KeyValueWatchOption.INCLUDE_HISTORY));
+                bucket -> bucket.list(List.of(key), DeliverPolicy.All, false));
         return entries.stream().map(entry -> decode(entry, false)).toList();
     }
 

@@ -10,9 +10,9 @@ import dev.natsbroker.spring.kv.UndecodableValueException;
 import io.nats.client.api.KeyValueWatchOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -40,16 +40,19 @@ final class DefaultReactiveKeyValueBucket<T> implements ReactiveKeyValueBucket<T
 
     @Override
     public Mono<BucketEntry<T>> getEntry(String key) {
-        Mono<BucketEntry<T>> blocking = ReactiveThreads.call(() -> bucket.getEntry(key));
         AsyncKeyValueBucket<T> own = async;
         if (own == null) {
-            return blocking;
+            return ReactiveThreads.call(() -> bucket.getEntry(key));
         }
-        return Mono.fromFuture(() -> CompletableFuture.completedFuture(key)
-                        .thenComposeAsync(own::tryGetEntry, ReactiveThreads.SENDS))
-                .map(decoder -> Mono.<BucketEntry<T>>fromSupplier(decoder).subscribeOn(ReactiveThreads.SIGNALS))
-                .onErrorReturn(blocking)
-                .flatMap(entry -> entry);
+        Mono<Supplier<@Nullable BucketEntry<T>>> decoder = Mono.<Supplier<@Nullable BucketEntry<T>>>defer(() ->
+                        Mono.fromFuture(own.tryGetEntry(key, ReactiveThreads.inCurrentContext(ReactiveThreads.SENDS))))
+                .onErrorResume(failure -> ReactiveThreads.on(ReactiveThreads.CALLS, () -> readBlocking(key)));
+        return ReactiveThreads.result(decoder).mapNotNull(Supplier::get);
+    }
+
+    private Supplier<@Nullable BucketEntry<T>> readBlocking(String key) {
+        BucketEntry<T> entry = bucket.getEntry(key);
+        return () -> entry;
     }
 
     @Override
@@ -115,13 +118,17 @@ final class DefaultReactiveKeyValueBucket<T> implements ReactiveKeyValueBucket<T
 
     @Override
     public Flux<BucketEntry<T>> watch(List<String> filters, KeyValueWatchOption... options) {
-        return watches.create(description, async == null ? null : async.connections(), (pace, onNext, onError) -> {
-            BucketWatcher<T> watcher = new SinkWatcher<>(onNext, onError);
-            BucketWatch watch = async == null
-                    ? bucket.watch(filters, watcher, options)
-                    : async.watch(pace, filters, watcher, options);
-            return watch::close;
-        });
+        return watches.create(
+                description,
+                "KV_" + bucket.getName(),
+                async == null ? null : async.connections(),
+                (pace, onNext, onError) -> {
+                    BucketWatcher<T> watcher = new SinkWatcher<>(onNext, onError);
+                    BucketWatch watch = async == null
+                            ? bucket.watch(filters, watcher, options)
+                            : async.watch(pace, filters, watcher, options);
+                    return watch::close;
+                });
     }
 
     private <R> Mono<R> write(Mono<R> call) {

@@ -57,7 +57,7 @@ final class DefaultReactiveObjectBucket implements ReactiveObjectBucket {
     private Mono<ObjectInfo> upload(String objectName, Publisher<DataBuffer> content, Callable<ObjectInfo> blocking) {
         return write(
                 async == null
-                        ? ReactiveThreads.on(ReactiveThreads.SUBSCRIBERS, blocking)
+                        ? ReactiveThreads.result(ReactiveThreads.<ObjectInfo>on(ReactiveThreads.SUBSCRIBERS, blocking))
                         : new Uploads(async).put(objectName, content));
     }
 
@@ -68,9 +68,9 @@ final class DefaultReactiveObjectBucket implements ReactiveObjectBucket {
 
     @Override
     public Flux<DataBuffer> get(String objectName) {
-        return read(() -> bucket.get(objectName).getInputStream())
-                .doOnError(FileNotFoundException.class, e -> explain(objectName, e))
-                .subscribeOn(ReactiveThreads.SIGNALS);
+        Flux<DataBuffer> content = read(() -> bucket.get(objectName).getInputStream())
+                .doOnError(FileNotFoundException.class, e -> explain(objectName, e));
+        return ReactiveThreads.result(new SerialRequests<>(content, ReactiveThreads.CALLS), Uploads.DEMAND);
     }
 
     @Override
@@ -108,10 +108,15 @@ final class DefaultReactiveObjectBucket implements ReactiveObjectBucket {
 
     @Override
     public Flux<ObjectInfo> watch(ObjectStoreWatchOption... options) {
-        return watches.create(description, async == null ? null : async.connections(), (pace, onNext, onError) -> {
-            ObjectWatch watch = async == null ? bucket.watch(onNext, options) : async.watch(pace, onNext, options);
-            return watch::close;
-        });
+        return watches.create(
+                description,
+                "OBJ_" + bucket.getName(),
+                async == null ? null : async.connections(),
+                (pace, onNext, onError) -> {
+                    ObjectWatch watch =
+                            async == null ? bucket.watch(onNext, options) : async.watch(pace, onNext, options);
+                    return watch::close;
+                });
     }
 
     private <R> Mono<R> write(Mono<R> call) {

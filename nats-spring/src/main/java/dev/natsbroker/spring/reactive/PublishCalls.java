@@ -28,8 +28,8 @@ final class PublishCalls {
 
     /** Subscribers may block, so they never run on the thread that makes the calls. */
     <T> Mono<T> inTurn(Supplier<CompletableFuture<T>> publish) {
-        return Mono.deferContextual(context -> Mono.fromFuture(add(ReactorObservations.withDelivery(context), publish)))
-                .publishOn(ReactiveThreads.SIGNALS);
+        return ReactiveThreads.result(Mono.deferContextual(
+                context -> Mono.fromFuture(add(ReactorObservations.withDelivery(context), publish))));
     }
 
     private <T> CompletableFuture<T> add(ContextView context, Supplier<CompletableFuture<T>> publish) {

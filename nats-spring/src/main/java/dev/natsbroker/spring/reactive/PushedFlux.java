@@ -24,6 +24,7 @@ final class PushedFlux {
                 .onBackpressureBuffer(buffer)
                 .onErrorMap(Exceptions::isOverflow, e -> new SubscriberOverflowException(name, buffer, e))
                 .publishOn(
-                        Schedulers.fromExecutor(threads), 1); // holds one more, possibly one that was already requested
+                        Schedulers.fromExecutor(threads, true),
+                        1); // holds one more, possibly one that was already requested
     }
 }

@@ -89,11 +89,12 @@ public final class ReactiveDelivery<T> {
 
     /** Acknowledges the message; completes when the server has confirmed it. */
     public Mono<Void> ackConfirmed(Duration timeout) {
-        return ReactiveThreads.<Void>call(() -> {
+        return ReactiveThreads.<Void>on(ReactiveThreads.CALLS, () -> {
                     message.ackSync(timeout);
                     progress.endIfOver();
                     return null;
                 })
+                .publishOn(ReactiveThreads.SIGNALS)
                 .onErrorMap(
                         TimeoutException.class,
                         e -> new NatsTimeoutException(

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -20,36 +21,64 @@ import reactor.core.scheduler.Schedulers;
 final class ReactiveThreads {
     private static final int CALLS_MAX = 10 * Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    /** Runs the application's code, which may block. It grows while its threads are blocked. */
+    private static final int RESULTS_MAX = 200;
+
+    /** Runs the application's code for subscriptions, which may block. It grows while its threads are blocked. */
     static final GrowingThreads SUBSCRIBERS = GrowingThreads.forCallbacks();
 
     /** Hands messages to the client library, which blocks only while a connection's outgoing queue is full. */
     static final Executor SENDS = SUBSCRIBERS.sibling(1, CALLS_MAX, Duration.ofMillis(100));
 
-    /** Starts consumers, watches and uploads, of which an application may start thousands at once. */
+    /** Starts consumers and watches, of which an application may start thousands at once. */
     static final Executor SETUP = SUBSCRIBERS.sibling(4, CALLS_MAX, Duration.ofSeconds(1));
 
     /** Runs blocking calls. A call can wait for another, in the function of an update. */
     static final Executor CALLS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
-    static final Scheduler SIGNALS = Schedulers.fromExecutor(SUBSCRIBERS);
+    /** Runs the application's code for the results of single calls, of which any number may be waiting. */
+    private static final Executor RESULTS = SUBSCRIBERS.sibling(
+            Math.min(RESULTS_MAX, Math.max(4, Runtime.getRuntime().availableProcessors())),
+            RESULTS_MAX,
+            Duration.ofMillis(10));
+
+    /** For signals that belong to a subscription. Its workers are serial. */
+    static final Scheduler SIGNALS = Schedulers.fromExecutor(SUBSCRIBERS, true);
 
     private ReactiveThreads() {}
 
     /** Emits the result of a blocking call to the application; empty if it is null. */
     static <R> Mono<R> call(Callable<? extends @Nullable R> call) {
-        return ReactiveThreads.<R>on(CALLS, call).publishOn(SIGNALS);
+        return result(ReactiveThreads.<R>on(CALLS, call));
     }
 
     static Mono<Void> run(Runnable call) {
-        return runOn(CALLS, call).publishOn(SIGNALS);
+        return result(runOn(CALLS, call));
+    }
+
+    /** Emits the result of a single call to the application. */
+    static <R> Mono<R> result(Mono<R> call) {
+        ResultTask assembler = ResultTask.current();
+        return Mono.defer(() -> call.publishOn(results(assembler)));
+    }
+
+    /** The same for a call whose result arrives in pieces. */
+    static <R> Flux<R> result(Flux<R> call, int prefetch) {
+        ResultTask assembler = ResultTask.current();
+        return Flux.defer(() -> call.publishOn(results(assembler), prefetch));
+    }
+
+    /** A task that blocks on a call may have left the subscription to another thread, for example after a delay. */
+    private static Scheduler results(@Nullable ResultTask assembler) {
+        ResultTask subscriber = ResultTask.current();
+        return Schedulers.fromExecutor(ResultTask.executor(RESULTS, subscriber == null ? assembler : subscriber), true);
     }
 
     /** Emits on the executor's thread. A cancellation does not interrupt the call, and discards its failure. */
     static <R> Mono<R> on(Executor executor, Callable<? extends @Nullable R> call) {
         return Mono.fromFuture(() -> {
             CompletableFuture<R> result = new CompletableFuture<>();
-            executor.execute(Schedulers.onSchedule(() -> complete(result, call)));
+            // The function of an update may block on another call.
+            executor.execute(new ResultTask(Schedulers.onSchedule(() -> complete(result, call)), null));
             return result;
         });
     }
@@ -67,6 +96,16 @@ final class ReactiveThreads {
 
     static Mono<Void> runOn(Executor executor, Runnable call) {
         return on(executor, Executors.callable(call, true)).then();
+    }
+
+    /** For one task that another thread submits later. It runs in the trace of the current thread. */
+    static Executor inCurrentContext(Executor executor) {
+        CompletableFuture<Runnable> submitted = new CompletableFuture<>();
+        Runnable inContext = Schedulers.onSchedule(() -> submitted.join().run());
+        return task -> {
+            submitted.complete(task);
+            executor.execute(inContext);
+        };
     }
 
     /** Emits after a delay. */

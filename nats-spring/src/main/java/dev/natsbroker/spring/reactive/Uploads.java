@@ -2,7 +2,6 @@ package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.object.AsyncObjectBucket;
 import dev.natsbroker.spring.object.ObjectUpload;
-import io.nats.client.Connection;
 import io.nats.client.api.ObjectInfo;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,27 +21,19 @@ record Uploads(AsyncObjectBucket bucket) {
     static final int DEMAND = 16;
 
     Mono<ObjectInfo> put(String objectName, Publisher<DataBuffer> content) {
-        // Without a connection the call waits, and must not hold up the setup of others.
-        Mono<ObjectUpload> begin = Mono.defer(() -> ReactiveThreads.on(
-                bucket.connections().getStatus() == Connection.Status.CONNECTED
-                        ? ReactiveThreads.SETUP
-                        : ReactiveThreads.CALLS,
-                () -> bucket.upload(objectName)));
-        return Mono.usingWhen(
-                        begin,
-                        upload -> store(upload, content),
-                        upload -> Mono.empty(),
-                        (upload, failure) -> abort(upload),
-                        this::abort)
-                .publishOn(ReactiveThreads.SIGNALS);
+        return ReactiveThreads.result(Mono.usingWhen(
+                ReactiveThreads.<ObjectUpload>on(ReactiveThreads.CALLS, () -> bucket.upload(objectName)),
+                upload -> store(upload, content),
+                upload -> Mono.empty(),
+                (upload, failure) -> abort(upload),
+                this::abort));
     }
 
     private static Mono<ObjectInfo> store(ObjectUpload upload, Publisher<DataBuffer> content) {
         Chunks chunks = new Chunks();
-        return Flux.from(content)
-                .map(Uploads::takeBytes)
-                .doOnDiscard(DataBuffer.class, DataBufferUtils::release)
-                .subscribeOn(ReactiveThreads.SIGNALS) // the content may block
+        Flux<byte[]> bytes =
+                Flux.from(content).map(Uploads::takeBytes).doOnDiscard(DataBuffer.class, DataBufferUtils::release);
+        return new SerialRequests<>(bytes, ReactiveThreads.SUBSCRIBERS) // the content may block
                 .onErrorMap(Uploads::isWrapped, upload::sourceFailed)
                 .concatMapIterable(chunks::add, DEMAND)
                 .concatWith(Mono.fromSupplier(chunks::rest).filter(rest -> rest.length > 0))

@@ -1,6 +1,9 @@
 package dev.natsbroker.spring.reactive;
 
+import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.WatchPace;
+import dev.natsbroker.spring.client.ErrorCodes;
+import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +33,18 @@ final class Watches {
         Runnable start(WatchPace pace, Consumer<T> onNext, Consumer<Throwable> onError);
     }
 
+    /** A missing bucket in the form that {@link Outages} recognizes. */
+    private static final class MissingStream extends JetStreamException {
+        private static final long serialVersionUID = 1;
+
+        final BucketNotFoundException bucket;
+
+        MissingStream(BucketNotFoundException bucket) {
+            super("The bucket's stream is missing", ErrorCodes.STREAM_NOT_FOUND, bucket);
+            this.bucket = bucket;
+        }
+    }
+
     private final int buffer;
     private final Executor threads;
     private final Map<String, CompletableFuture<?>> starting = new ConcurrentHashMap<>();
@@ -40,7 +55,17 @@ final class Watches {
     }
 
     /** @param connections null for an application's own implementation of the blocking operations */
-    <T> Flux<T> create(String bucket, @Nullable NatsConnectionFactory connections, Start<T> start) {
+    <T> Flux<T> create(String bucket, String stream, @Nullable NatsConnectionFactory connections, Start<T> start) {
+        Flux<T> watch = watch(bucket, connections, start);
+        if (connections == null) {
+            return watch;
+        }
+        return new Outages(connections)
+                .onceDeclared(stream, watch.onErrorMap(BucketNotFoundException.class, MissingStream::new))
+                .onErrorMap(MissingStream.class, missing -> missing.bucket);
+    }
+
+    private <T> Flux<T> watch(String bucket, @Nullable NatsConnectionFactory connections, Start<T> start) {
         return Flux.defer(() -> {
             WatchPace pace =
                     new WatchPace(ReactiveThreads.SETUP, ReactiveThreads.SUBSCRIBERS, Math.min(buffer, BACKLOG_AHEAD));

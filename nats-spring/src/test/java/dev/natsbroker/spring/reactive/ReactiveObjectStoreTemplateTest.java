@@ -14,15 +14,22 @@ import io.nats.client.api.StorageType;
 import java.io.FileNotFoundException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.reactivestreams.Subscription;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.test.StepVerifier;
 
 class ReactiveObjectStoreTemplateTest {
@@ -115,6 +122,65 @@ class ReactiveObjectStoreTemplateTest {
                 .consumeNextWith(DataBufferUtils::release)
                 .thenCancel()
                 .verify(LIMIT);
+    }
+
+    @Test
+    @Tag("full")
+    void shouldRequestContentSerially() {
+        // given: content that is slow from the moment when earlier chunks make the upload request more
+        AtomicInteger overlaps = new AtomicInteger();
+        Flux<DataBuffer> pages = Flux.range(0, 120).map(page -> {
+            LockSupport.parkNanos(page < 40 ? 0 : 10_000_000);
+            return DefaultDataBufferFactory.sharedInstance.wrap(new byte[1 << 16]);
+        });
+        Flux<DataBuffer> watched = pages.hide()
+                .transform(
+                        Operators.<DataBuffer, DataBuffer>lift((source, target) -> new OverlapCount(target, overlaps)));
+
+        // when
+        files.put("export", watched).repeat(2).blockLast(LIMIT);
+
+        // then
+        assertThat(overlaps).hasValue(0);
+    }
+
+    /** Counts the calls of {@code request} that begin before another has returned. */
+    private static final class OverlapCount extends BaseSubscriber<DataBuffer> {
+        private final CoreSubscriber<? super DataBuffer> target;
+        private final AtomicInteger overlaps;
+        private final AtomicInteger requesting = new AtomicInteger();
+
+        OverlapCount(CoreSubscriber<? super DataBuffer> target, AtomicInteger overlaps) {
+            this.target = target;
+            this.overlaps = overlaps;
+        }
+
+        @Override
+        protected void hookOnSubscribe(Subscription source) {
+            target.onSubscribe(new Subscription() {
+                @Override
+                public void request(long count) {
+                    overlaps.addAndGet(requesting.getAndIncrement());
+                    source.request(count);
+                    requesting.decrementAndGet();
+                }
+
+                @Override
+                public void cancel() {
+                    source.cancel();
+                }
+            });
+        }
+
+        @Override
+        protected void hookOnNext(DataBuffer page) {
+            target.onNext(page);
+        }
+
+        @Override
+        protected void hookOnComplete() {
+            target.onComplete();
+        }
     }
 
     @Test
