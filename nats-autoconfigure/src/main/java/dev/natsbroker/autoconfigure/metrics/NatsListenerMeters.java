@@ -30,12 +30,26 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        listeners.onRemoval(this::unbind);
         listeners.onRegistration(this::bind);
     }
 
-    private void bind(NatsListenerContainer listener) {
-        Tags tags = Tags.of(
+    private static Tags tagsOf(NatsListenerContainer listener) {
+        return Tags.of(
                 "listener", listener.getId(), "kind", listener.getKind(), "connection", listener.getConnectionName());
+    }
+
+    /** An application can make up ids without end. */
+    private void unbind(NatsListenerContainer listener) {
+        Search.in(registry)
+                .name(name -> name.startsWith("nats.listener."))
+                .tags(tagsOf(listener))
+                .meters()
+                .forEach(registry::remove);
+    }
+
+    private void bind(NatsListenerContainer listener) {
+        Tags tags = tagsOf(listener);
         count(
                 listener,
                 "nats.listener.received",

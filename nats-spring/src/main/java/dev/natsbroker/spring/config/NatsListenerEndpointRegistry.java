@@ -48,6 +48,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     private final Set<String> stoppedWhileRunning = ConcurrentHashMap.newKeySet();
 
     private final List<Consumer<NatsListenerContainer>> observers = new CopyOnWriteArrayList<>();
+    private final List<Consumer<NatsListenerContainer>> removalObservers = new CopyOnWriteArrayList<>();
     private volatile @Nullable ApplicationEventPublisher events;
     private volatile boolean running;
 
@@ -65,6 +66,16 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Calls {@code observer} for each listener that is removed, before its id can be used again.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void onRemoval(Consumer<NatsListenerContainer> observer) {
+        removalObservers.add(observer);
     }
 
     /**
@@ -135,6 +146,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
             operations.remove(id);
             ofStreams.remove(id);
             if (container != null) {
+                removalObservers.forEach(observer -> observer.accept(container));
                 container.stop();
             }
             return container != null;

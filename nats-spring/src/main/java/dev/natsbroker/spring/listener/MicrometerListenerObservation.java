@@ -11,6 +11,8 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class MicrometerListenerObservation implements ListenerObservation 
     private final ObservationRegistry registry;
     private final ProcessObservations observations;
     private final @Nullable SendObservationConvention sendConvention;
+    private final Map<String, SendObservations> sendsByConnection = new ConcurrentHashMap<>();
 
     private MicrometerListenerObservation(
             ObservationRegistry registry,
@@ -68,7 +71,8 @@ public final class MicrometerListenerObservation implements ListenerObservation 
     public void send(String subject, String template, Headers headers, Runnable send) {
         Observation current = registry.getCurrentObservation();
         if (current != null && current.getContext() instanceof ProcessContext processing) {
-            new SendObservations(registry, sendConvention, processing.getConnection())
+            sendsByConnection
+                    .computeIfAbsent(processing.getConnection(), name -> new SendObservations(registry, sendConvention, name))
                     .of(NatsObservation.PUBLISH, subject, template, headers)
                     .observe(send);
         } else { // the message is not sampled, or the application has switched off the observation of this listener

@@ -10,22 +10,48 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts the observations of received messages, which continue their senders' traces. Thread-safe.
  *
- * @param convention null for the default
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
-public record ProcessObservations(
-        ObservationRegistry registry, @Nullable ProcessObservationConvention convention, ObservationSampling sampling) {
+public final class ProcessObservations {
     public static final ProcessObservations NONE =
             new ProcessObservations(ObservationRegistry.NOOP, null, ObservationSampling.ALL);
 
     private static final ProcessObservationConvention DEFAULTS = new DefaultProcessObservationConvention();
+    private static final int TEMPORARY_MAX = 100;
+
+    private final ObservationRegistry registry;
+    private final @Nullable ProcessObservationConvention convention;
+    private final ObservationSampling sampling;
+    private final TagValues listeners = new TagValues("listeners");
+    private final TagValues temporary = new TagValues("consumers that may be temporary", TEMPORARY_MAX);
+    private final TagValues sources = new TagValues("subjects, streams and buckets of listeners");
+
+    /** {@code convention} is null for the default. */
+    public ProcessObservations(
+            ObservationRegistry registry,
+            @Nullable ProcessObservationConvention convention,
+            ObservationSampling sampling) {
+        this.registry = registry;
+        this.convention = convention;
+        this.sampling = sampling;
+    }
 
     /** Returns null if the message is not observed. */
     public @Nullable Observation start(String connection, String listener, String source, Message message) {
-        if (registry.isNoop() || !sampling.selects(message)) {
-            return null;
-        }
+        return selects(message) ? observe(connection, listeners.of(listener), sources.of(source), message) : null;
+    }
+
+    /** The same for a consumer that may be temporary. Those have a lower limit of their own, so that they displace no lasting name. */
+    public @Nullable Observation startTemporary(String connection, String consumer, String stream, Message message) {
+        return selects(message) ? observe(connection, temporary.of(consumer), sources.of(stream), message) : null;
+    }
+
+    private boolean selects(Message message) {
+        return !registry.isNoop() && sampling.selects(message);
+    }
+
+    private Observation observe(String connection, String listener, String source, Message message) {
         Supplier<ProcessContext> context = () -> new ProcessContext(connection, listener, source, message);
         Observation timed = convention == null && registry instanceof DirectTiming timing
                 ? timing.timed(

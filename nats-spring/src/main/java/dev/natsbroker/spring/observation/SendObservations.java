@@ -28,6 +28,7 @@ public final class SendObservations {
     private final @Nullable SendObservationConvention convention;
     private final String connection;
     private final ObservationSampling sampling;
+    private final TagValues templates = new TagValues("subject patterns");
 
     /** Creates observations in {@code registry}, with the default convention if {@code convention} is null. */
     public SendObservations(
@@ -68,7 +69,7 @@ public final class SendObservations {
         if (timed != null) {
             return timed;
         }
-        String pattern = template == null ? patternOf(subject) : template;
+        String pattern = template == null ? patternOf(subject) : templates.of(template);
         return kind.observation(
                 convention,
                 defaultsOf(kind),
@@ -86,7 +87,7 @@ public final class SendObservations {
         if (convention != null || !(registry instanceof DirectTiming timing)) {
             return null;
         }
-        String pattern = template == null ? patternOf(subject) : template;
+        String pattern = template == null ? patternOf(subject) : templates.of(template);
         return timing.timed(
                 new DirectTiming.Series(kind, connection, KeyValue.NONE_VALUE, pattern),
                 defaultsOf(kind),
