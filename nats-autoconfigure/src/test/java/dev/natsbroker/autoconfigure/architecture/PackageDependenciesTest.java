@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +45,18 @@ class PackageDependenciesTest {
 
         // then
         assertThat(found).containsExactlyElementsOf(new TreeSet<>(ALLOWED.keySet()));
+    }
+
+    @Test
+    void shouldNotUseTheSharedSchedulersOfReactor() {
+        noClasses()
+                .should()
+                .accessTargetWhere(describe(
+                        "it is a shared scheduler",
+                        access -> access.getTargetOwner().getName().equals("reactor.core.scheduler.Schedulers")
+                                && access.getName().matches("boundedElastic|parallel|single")))
+                .because("the application may block all of their threads, and Spring Boot runs health checks there")
+                .check(MODULE);
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * A row with a random id that is written through JDBC, so an R2DBC connection that sees it leads to the relay's tables. It is in the inbox's
@@ -54,11 +54,11 @@ final class DatabaseProbe {
     }
 
     /** A row that is missed is written again, since the inbox may have been pruned or emptied. */
-    Mono<Boolean> leadsToRelay(Connection connection) {
+    Mono<Boolean> leadsToRelay(Connection connection, Scheduler blocking) {
         return isSeen(connection)
                 .filter(Boolean::booleanValue)
                 .switchIfEmpty(Mono.fromRunnable(this::write)
-                        .subscribeOn(Schedulers.boundedElastic())
+                        .subscribeOn(blocking)
                         .then(isSeen(connection)));
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.GrowingThreads;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.R2dbcTransactions.Insert;
@@ -17,6 +18,7 @@ import io.r2dbc.spi.ConnectionFactory;
 import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.Result;
 import io.r2dbc.spi.Wrapped;
+import java.time.Duration;
 import java.util.Objects;
 import org.apiguardian.api.API;
 import org.springframework.r2dbc.connection.ConnectionFactoryUtils;
@@ -29,6 +31,7 @@ import org.springframework.r2dbc.core.binding.BindMarkersFactoryResolver;
 import org.springframework.transaction.IllegalTransactionStateException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -38,6 +41,9 @@ import reactor.core.scheduler.Schedulers;
  */
 @API(status = API.Status.INTERNAL)
 public final class R2dbcOutbox implements ReactiveOutbox, AutoCloseable {
+    /** For the few steps that block. Reactor's shared pool may be full of the application's work, which can be waiting for this outbox. */
+    private static final Scheduler BLOCKING = Schedulers.fromExecutor(new GrowingThreads(4, 200, Duration.ofMillis(100)));
+
     private final SendObservations observations;
     private final MessageLimits limits;
     private final R2dbcTransactions transactions;
@@ -99,7 +105,7 @@ public final class R2dbcOutbox implements ReactiveOutbox, AutoCloseable {
     /** Leaves the thread only if it has to, so that publishes which are subscribed to together keep their order. */
     private Mono<Void> checked(Message message) {
         Mono<Void> check = Mono.fromRunnable(() -> limits.requireFitsStream(message, 0));
-        return limits.canWaitFor(message) ? check.subscribeOn(Schedulers.boundedElastic()) : check;
+        return limits.canWaitFor(message) ? check.subscribeOn(BLOCKING) : check;
     }
 
     private Mono<Void> insert(Connection connection, NewRow row) {
@@ -115,7 +121,7 @@ public final class R2dbcOutbox implements ReactiveOutbox, AutoCloseable {
                 .concatMap(Result::getRowsUpdated)
                 .then();
         return canRoute
-                ? probe.leadsToRelay(connection).flatMap(leads -> leads ? inserted : Mono.error(notRelayed()))
+                ? probe.leadsToRelay(connection, BLOCKING).flatMap(leads -> leads ? inserted : Mono.error(notRelayed()))
                 : inserted;
     }
 

@@ -76,6 +76,18 @@ class PackageDependenciesTest {
     }
 
     @Test
+    void shouldNotUseTheSharedSchedulersOfReactor() {
+        noClasses()
+                .should()
+                .accessTargetWhere(describe(
+                        "it is a shared scheduler",
+                        access -> access.getTargetOwner().getName().equals("reactor.core.scheduler.Schedulers")
+                                && access.getName().matches("boundedElastic|parallel|single")))
+                .because("the application may block all of their threads, and Spring Boot runs health checks there")
+                .check(MODULE);
+    }
+
+    @Test
     void shouldUseReactorOnlyInTheReactiveVariantAndBehindItsGuards() {
         onlyIn(
                 "reactor..",

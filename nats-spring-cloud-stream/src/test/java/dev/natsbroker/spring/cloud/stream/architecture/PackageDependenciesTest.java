@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -16,6 +18,18 @@ class PackageDependenciesTest {
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(BASE);
+
+    @Test
+    void shouldNotUseTheSharedSchedulersOfReactor() {
+        noClasses()
+                .should()
+                .accessTargetWhere(describe(
+                        "it is a shared scheduler",
+                        access -> access.getTargetOwner().getName().equals("reactor.core.scheduler.Schedulers")
+                                && access.getName().matches("boundedElastic|parallel|single")))
+                .because("the application may block all of their threads, and Spring Boot runs health checks there")
+                .check(MODULE);
+    }
 
     @Test
     void shouldUseOnlyThePackagesBelow() {
