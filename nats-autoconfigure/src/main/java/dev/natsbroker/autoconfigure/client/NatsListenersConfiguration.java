@@ -27,6 +27,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.thread.Threading;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -48,6 +49,11 @@ class NatsListenersConfiguration {
     @RegisterReflectionForBinding(ListenerOverrides.class)
     ListenerPropertiesById natsListenerPropertiesById(Environment environment) {
         return new ListenerPropertiesById(environment);
+    }
+
+    @Bean
+    static RespondersLifecycle natsRespondersLifecycle(ApplicationContext context) {
+        return new RespondersLifecycle(context);
     }
 
     @Bean(NatsListenerContainerFactory.BEAN_NAME)

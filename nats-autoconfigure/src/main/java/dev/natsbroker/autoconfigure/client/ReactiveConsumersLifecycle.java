@@ -10,8 +10,8 @@ import org.springframework.context.SmartLifecycle;
 
 /** Stops the reactive consumers while all that their deliveries need is still running. */
 final class ReactiveConsumersLifecycle implements SmartLifecycle {
-    /** Just after the graceful shutdown of the web server, because a request in progress may be waiting for messages. */
-    private static final int PHASE = DEFAULT_PHASE - 1024 - 1;
+    /** After the web server and the responders, because a request in progress may be waiting for messages. */
+    private static final int PHASE = RespondersLifecycle.PHASE - 1;
 
     private final List<ReactiveConsumers> consumers;
     private final Duration timeout;

@@ -51,6 +51,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     private final List<Consumer<NatsListenerContainer>> removalObservers = new CopyOnWriteArrayList<>();
     private volatile @Nullable ApplicationEventPublisher events;
     private volatile boolean running;
+    private volatile boolean keepsResponders;
 
     @Override
     public void setApplicationEventPublisher(ApplicationEventPublisher publisher) {
@@ -253,25 +254,39 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         }
     }
 
+    /**
+     * Sets whether {@link #stop(Runnable)}, which the application context calls, leaves core listeners and services running.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void setKeepResponders(boolean keep) {
+        keepsResponders = keep;
+    }
+
+    private static boolean canRespond(NatsListenerContainer container) {
+        return container.getKind().equals("core") || container.getKind().equals("service");
+    }
+
     @Override
     public void stop() {
-        stopAll(() -> {});
+        stopAll(false, () -> {});
     }
 
     @Override
     public void stop(Runnable callback) {
-        stopAll(callback);
+        stopAll(keepsResponders, callback);
     }
 
     // Stops the containers in parallel, so that shutdown takes only as long as the slowest handler. The last one to
     // stop runs the callback.
-    private void stopAll(Runnable callback) {
+    private void stopAll(boolean exceptResponders, Runnable callback) {
         Map<String, NatsListenerContainer> toStop = new LinkedHashMap<>();
         lock.lock();
         try {
             running = false;
             containers.forEach((id, container) -> {
-                if (container.isRunning()) {
+                if (container.isRunning() && !(exceptResponders && canRespond(container))) {
                     toStop.put(id, container);
                 }
             });
