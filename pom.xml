@@ -113,6 +113,7 @@
     <kotlin.version>2.4.21</kotlin.version>
     <!-- The last version under the Apache License; the Boot BOM names a later one. Only tests use it. -->
     <liquibase.version>4.33.0</liquibase.version>
+    <opentelemetry-javaagent.version>2.34.0</opentelemetry-javaagent.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <restrict-imports.version>3.0.2</restrict-imports.version>

@@ -5,12 +5,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrowingThreads implements Executor {
     private static final Logger log = LoggerFactory.getLogger(GrowingThreads.class);
-    private static final long KEEP_ALIVE_SECONDS = 2;
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     /** If a thread starts fewer tasks during one check, those are blocking briefly. */
@@ -30,8 +26,7 @@ public final class GrowingThreads implements Executor {
     /** The limit of Reactor's scheduler for blocking work. More threads would not help tasks that are slow because they compute. */
     private static final int FOR_SLOW_TASKS_MAX = 10 * PROCESSORS;
 
-    private final AtomicInteger created = new AtomicInteger();
-    private final Executor threads;
+    private final IdleThreads threads;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger workers = new AtomicInteger();
     private final AtomicInteger begun = new AtomicInteger();
@@ -48,19 +43,11 @@ public final class GrowingThreads implements Executor {
 
     /** Starts up to {@code usual} threads on demand, and up to {@code most} when no task has started for {@code stall}. */
     public GrowingThreads(int usual, int most, Duration stall) {
-        this(usual, most, stall, null);
+        this(usual, most, stall, new IdleThreads());
     }
 
-    private GrowingThreads(int usual, int most, Duration stall, @Nullable Executor shared) {
-        this.threads = shared != null
-                ? shared
-                : new ThreadPoolExecutor(
-                        0,
-                        Integer.MAX_VALUE,
-                        KEEP_ALIVE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new SynchronousQueue<>(),
-                        this::thread);
+    private GrowingThreads(int usual, int most, Duration stall, IdleThreads threads) {
+        this.threads = threads;
         this.usual = usual;
         this.most = most;
         this.stall = stall;
@@ -78,13 +65,6 @@ public final class GrowingThreads implements Executor {
 
     private int limit() {
         return raised > usual && System.nanoTime() - raisedUntilNanos < 0 ? raised : usual;
-    }
-
-    /** These are the default for an executor that the application can give to a template. */
-    private Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "nats-reply-" + created.incrementAndGet());
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override
@@ -105,7 +85,7 @@ public final class GrowingThreads implements Executor {
     private boolean addWorker(int limit) {
         boolean added = takePlace(limit);
         if (added) {
-            threads.execute(this::work);
+            threads.start(this::work);
         }
         return added;
     }
@@ -144,7 +124,7 @@ public final class GrowingThreads implements Executor {
     private void watch() {
         if (watched.compareAndSet(false, true)) {
             int before = begun.get();
-            CompletableFuture.delayedExecutor(stall.toNanos(), TimeUnit.NANOSECONDS, threads)
+            CompletableFuture.delayedExecutor(stall.toNanos(), TimeUnit.NANOSECONDS, threads::start)
                     .execute(() -> relieve(before));
         }
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.client.AgentTrace;
 import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.PublishPack;
 import dev.natsbroker.spring.client.StreamMessage;
@@ -16,17 +17,12 @@ import io.nats.client.support.NatsJetStreamConstants;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /**
  * Hands publishes to jnats, in order: alone, or in a {@link PublishPack}, since jnats' cost for a message hardly depends on its size. Guarded by
  * the lock of its {@link Producer}.
  */
 final class PackingSender {
-    /** This agent traces the messages that jnats sees, so it must see each. */
-    private static final boolean HAS_AGENT =
-            ClassUtils.isPresent("io.opentelemetry.javaagent.OpenTelemetryAgent", PackingSender.class.getClassLoader());
-
     /** A message that jnats has rejected. */
     record Unsent(PendingPublish publish, RuntimeException failure) {}
 
@@ -43,7 +39,7 @@ final class PackingSender {
     /** Packs need the {@link OutboundFilter} on the connection's socket. */
     PackingSender(Connection connection, boolean isFiltered) {
         boolean packs = isFiltered
-                && !HAS_AGENT
+                && !AgentTrace.HAS_AGENT // it traces the messages that jnats sees, so it must see each
                 && ClientLibrary.supports(ClientLibrary.Feature.PACKED_PUBLISHES, PackingSender::check);
         this.connection = connection;
         this.inbox = OwnedInbox.of(connection);
@@ -98,8 +94,9 @@ final class PackingSender {
         flush();
         StreamMessage message = publish.message();
         try {
-            publishUninterrupted(() -> connection.publish(
-                    message.subject(), replyPrefix + stamp.text(), headersOf(publish), message.body()));
+            Runnable send = () -> connection.publish(
+                    message.subject(), replyPrefix + stamp.text(), headersOf(publish), message.body());
+            publishUninterrupted(publish.call().trace().wrap(send));
         } catch (RuntimeException e) {
             reject(publish, e);
         }

@@ -31,12 +31,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Listener container that consumes from a stream and invokes a handler for each message or batch. Delivery is at least once, except with
@@ -119,7 +120,9 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         this.lag = new ListenerLag(
                 consumer.stream(),
                 (stream, isFirst) -> new LagProbe(connectionFactory, prefix, stream, new Measured(stream, isFirst)));
-        this.executor = new SimpleAsyncTaskExecutor("nats-js-" + settings.id() + "-");
+        // Not one of Spring's executors: a tracing agent would keep the workers in the trace of the request that starts them.
+        ThreadFactory threads = new CustomizableThreadFactory("nats-js-" + settings.id() + "-");
+        this.executor = task -> threads.newThread(task).start();
     }
 
     /** Streams that the listener may create; none if not set. */
