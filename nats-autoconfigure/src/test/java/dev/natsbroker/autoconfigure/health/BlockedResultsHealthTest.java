@@ -31,7 +31,8 @@ class BlockedResultsHealthTest {
         NATS.contextRunner()
                 .withBean(Worker.class)
                 .withPropertyValues(
-                        "nats.jetstream.streams.JOBS.subjects=jobs", "nats.jetstream.key-value-buckets.values.history=1")
+                        "nats.jetstream.streams.JOBS.subjects=jobs",
+                        "nats.jetstream.key-value-buckets.values.history=1")
                 .run(context -> {
                     var indicator = new NatsHealthIndicator(
                             context.getBean(NatsConnectionFactory.class),

@@ -90,15 +90,19 @@ class TracedApplication {
                 .subscribe("$JS.API.STREAM.MSG.GET.>")
                 .subscribe("sent.>");
 
-        run("function of an update", call -> bucket.update(call.replace('-', '.'), old -> {
-                    noteCurrent(call);
-                    return "";
-                })
-                .subscribe());
+        run(
+                "function of an update",
+                call -> bucket.update(call.replace('-', '.'), old -> {
+                            noteCurrent(call);
+                            return "";
+                        })
+                        .subscribe());
         run("bucket read", call -> bucket.get(call).subscribe());
-        run("reactive publish", call -> context.getBean(ReactiveJetStreamOperations.class)
-                .publish("sent." + call, "")
-                .subscribe());
+        run(
+                "reactive publish",
+                call -> context.getBean(ReactiveJetStreamOperations.class)
+                        .publish("sent." + call, "")
+                        .subscribe());
         // With the acknowledgements of nats-server, a message waits for the one before it with the same key.
         Connection connection = context.getBean(Connection.class);
         connection
@@ -128,14 +132,17 @@ class TracedApplication {
     }
 
     private void listen(ApplicationContext context) throws IOException {
-        run("listener of the outbox", call -> context.getBean(TransactionTemplate.class)
-                .executeWithoutResult(
-                        status -> context.getBean(TransactionalPublisher.class).publish("orders", call)));
+        run(
+                "listener of the outbox",
+                call -> context.getBean(TransactionTemplate.class)
+                        .executeWithoutResult(status ->
+                                context.getBean(TransactionalPublisher.class).publish("orders", call)));
 
         NatsListenerEndpointRegistry listeners = context.getBean(NatsListenerEndpointRegistry.class);
         inNewTrace("start", call -> List.of("late", "plain").forEach(listeners::start));
-        run("listener that a request has started", call -> context.getBean(JetStreamOperations.class)
-                .publish("late", call));
+        run(
+                "listener that a request has started",
+                call -> context.getBean(JetStreamOperations.class).publish("late", call));
 
         // The agent would give the messages of jnats a trace.
         int port = context.getBean(Connection.class).getServerInfo().getPort();

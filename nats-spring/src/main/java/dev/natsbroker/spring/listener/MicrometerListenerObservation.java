@@ -72,7 +72,8 @@ public final class MicrometerListenerObservation implements ListenerObservation 
         Observation current = registry.getCurrentObservation();
         if (current != null && current.getContext() instanceof ProcessContext processing) {
             sendsByConnection
-                    .computeIfAbsent(processing.getConnection(), name -> new SendObservations(registry, sendConvention, name))
+                    .computeIfAbsent(
+                            processing.getConnection(), name -> new SendObservations(registry, sendConvention, name))
                     .of(NatsObservation.PUBLISH, subject, template, headers)
                     .observe(send);
         } else { // the message is not sampled, or the application has switched off the observation of this listener

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.observation;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,7 @@ final class TagValues {
     private static final int USUAL_MAX = 1000;
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
+    private final ReentrantLock lock = new ReentrantLock();
     private final String what;
     private final int max;
     private volatile boolean hasOverflowed;
@@ -37,15 +39,20 @@ final class TagValues {
         return known.contains(name) || (!isFull && add(name)) ? name : OTHER;
     }
 
-    private synchronized boolean add(String name) {
-        if (known.size() < max || known.contains(name)) {
-            known.add(name);
-            return true;
+    private boolean add(String name) {
+        lock.lock();
+        try {
+            if (known.size() < max || known.contains(name)) {
+                known.add(name);
+                return true;
+            }
+            if (!hasOverflowed) {
+                hasOverflowed = true;
+                log.info("Observations have seen {} {}; '{}' and further ones are tagged '{}'", max, what, name, OTHER);
+            }
+            return false;
+        } finally {
+            lock.unlock();
         }
-        if (!hasOverflowed) {
-            hasOverflowed = true;
-            log.info("Observations have seen {} {}; '{}' and further ones are tagged '{}'", max, what, name, OTHER);
-        }
-        return false;
     }
 }

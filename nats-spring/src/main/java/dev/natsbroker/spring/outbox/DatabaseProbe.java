@@ -57,9 +57,8 @@ final class DatabaseProbe {
     Mono<Boolean> leadsToRelay(Connection connection, Scheduler blocking) {
         return isSeen(connection)
                 .filter(Boolean::booleanValue)
-                .switchIfEmpty(Mono.fromRunnable(this::write)
-                        .subscribeOn(blocking)
-                        .then(isSeen(connection)));
+                .switchIfEmpty(
+                        Mono.fromRunnable(this::write).subscribeOn(blocking).then(isSeen(connection)));
     }
 
     private Mono<Boolean> isSeen(Connection connection) {

@@ -42,7 +42,8 @@ import reactor.core.scheduler.Schedulers;
 @API(status = API.Status.INTERNAL)
 public final class R2dbcOutbox implements ReactiveOutbox, AutoCloseable {
     /** For the few steps that block. Reactor's shared pool may be full of the application's work, which can be waiting for this outbox. */
-    private static final Scheduler BLOCKING = Schedulers.fromExecutor(new GrowingThreads(4, 200, Duration.ofMillis(100)));
+    private static final Scheduler BLOCKING =
+            Schedulers.fromExecutor(new GrowingThreads(4, 200, Duration.ofMillis(100)));
 
     private final SendObservations observations;
     private final MessageLimits limits;

@@ -115,7 +115,8 @@ final class Consumption implements ReactiveConsumers.Member {
     }
 
     private DeliveryInProgress begin(Pulled pulled) {
-        Observation observation = observations.startTemporary(connections.getName(), consumer, stream, pulled.message());
+        Observation observation =
+                observations.startTemporary(connections.getName(), consumer, stream, pulled.message());
         DeliveryInProgress delivery = new DeliveryInProgress(pulled, observation, this::ended);
         DeliveryInProgress previous = latest;
         if (previous != null && !previous.hasEnded()) {

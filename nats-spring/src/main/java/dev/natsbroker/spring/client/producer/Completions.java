@@ -44,7 +44,10 @@ final class Completions {
             idle.take();
             collected.add(new Group(executor));
         }
-        collected.get(collected.size() - 1).completions.add(call.trace().wrap(() -> call.then().accept(outcome)));
+        collected
+                .get(collected.size() - 1)
+                .completions
+                .add(call.trace().wrap(() -> call.then().accept(outcome)));
     }
 
     /** Any other executor gets a task for each outcome: a task that submits another one might wait for its own place, or run it at once. */

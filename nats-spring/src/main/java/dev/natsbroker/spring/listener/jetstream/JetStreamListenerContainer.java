@@ -120,7 +120,8 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         this.lag = new ListenerLag(
                 consumer.stream(),
                 (stream, isFirst) -> new LagProbe(connectionFactory, prefix, stream, new Measured(stream, isFirst)));
-        // Not one of Spring's executors: a tracing agent would keep the workers in the trace of the request that starts them.
+        // Not one of Spring's executors: a tracing agent would keep the workers in the trace of the request that starts
+        // them.
         ThreadFactory threads = new CustomizableThreadFactory("nats-js-" + settings.id() + "-");
         this.executor = task -> threads.newThread(task).start();
     }
