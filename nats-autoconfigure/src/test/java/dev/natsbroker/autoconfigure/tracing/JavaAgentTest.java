@@ -61,6 +61,7 @@ class JavaAgentTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "bucket read",
                 "function of an update",
                 "reactive publish",
                 "publish with a key",
@@ -73,7 +74,7 @@ class JavaAgentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bucket read", "callback of a request", "message without a trace"})
+    @ValueSource(strings = {"callback of a request", "message without a trace"})
     void shouldNeverJoinTheTraceOfAnotherRequest(String scenario) {
         assertThat(tracesOf(scenario)).hasSize(TracedApplication.REQUESTS).doesNotContain("foreign");
     }
