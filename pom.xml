@@ -72,6 +72,7 @@
     <jnats.version>2.26.3</jnats.version>
     <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
+    <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <paho.version>1.2.5</paho.version>
     <!-- The release train for this Spring Boot. -->
     <spring-cloud.version>2026.0.0</spring-cloud.version>
@@ -349,6 +350,11 @@
         <groupId>com.hivemq</groupId>
         <artifactId>hivemq-mqtt-client</artifactId>
         <version>${hivemq-mqtt-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams-tck</artifactId>
+        <version>${reactive-streams-tck.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apiguardian</groupId>

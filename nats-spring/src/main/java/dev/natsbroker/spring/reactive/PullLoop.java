@@ -192,7 +192,9 @@ final class PullLoop implements ReactiveConsumers.Member {
         lookUp.replace((hasPulled
                         ? ReactiveThreads.after(connections.getClock(), PAUSE).then(found)
                         : found)
-                .subscribe(result -> post(() -> found(result)), failure -> post(() -> notFound(failure))));
+                .doOnError(failure -> post(() -> notFound(failure)))
+                .onErrorComplete() // a disposed subscriber would log the failure
+                .subscribe(result -> post(() -> found(result))));
     }
 
     private void found(Found found) {
