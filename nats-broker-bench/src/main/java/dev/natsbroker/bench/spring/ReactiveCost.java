@@ -1,5 +1,7 @@
 package dev.natsbroker.bench.spring;
 
+import dev.natsbroker.spring.partition.Partitioning;
+import java.util.stream.IntStream;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.kv.KeyValueBucket;
@@ -43,6 +45,7 @@ import reactor.core.publisher.Mono;
  */
 public final class ReactiveCost {
     private static final int MESSAGES = 200_000;
+    private static final int PARTITIONS = 12;
     private static final int READS = 20_000;
     private static final int CONCURRENT_READS = 1_000;
     private static final int IDLE = 1_000;
@@ -76,6 +79,10 @@ public final class ReactiveCost {
                                 "nats.servers=" + broker.url(),
                                 "nats.startup=wait",
                                 "nats.jetstream.streams.BENCH.storage=memory",
+                                "nats.jetstream.streams.PARTS.storage=memory",
+                                "nats.jetstream.streams.PARTS.subjects=parts.{id}",
+                                "nats.jetstream.streams.PARTS.partitions=" + PARTITIONS,
+                                "nats.jetstream.streams.PARTS.partition-by=id",
                                 "nats.jetstream.streams.IDLE.storage=memory",
                                 "nats.jetstream.key-value-buckets.prices.storage=memory",
                                 "nats.jetstream.object-store-buckets.files.storage=memory",
@@ -96,19 +103,37 @@ public final class ReactiveCost {
         compare("consume with a demand of 1,000, and a listener", () -> consume(MESSAGES, 1_000), this::listen);
         compare("consume with a demand of 256, and a listener", () -> consume(MESSAGES, 256), this::listen);
         compare("consume one at a time, and a listener", () -> consume(MESSAGES / 100, 1), this::listen);
+        Flux.range(0, MESSAGES)
+                .flatMap(number -> jetStream.publish("parts." + number % 1_000, new byte[128]))
+                .blockLast();
+        List<String> partitions = IntStream.range(0, PARTITIONS)
+                .mapToObj(number -> Partitioning.streamOf("PARTS", number))
+                .toList();
+        compare(
+                "consume with a demand of 256, with and without 12 partitions",
+                () -> consume("PARTS", partitions, MESSAGES, 256),
+                () -> consume(MESSAGES, 256));
     }
 
     private double consume(int count, int concurrency) throws Exception {
-        addConsumer("BENCH", "flux");
+        return consume("BENCH", List.of("BENCH"), count, concurrency);
+    }
+
+    private double consume(String stream, List<String> parts, int count, int concurrency) throws Exception {
+        for (String part : parts) {
+            addConsumer(part, "flux");
+        }
         double rate = perSecond(
                 count,
                 () -> jetStream
-                        .consume("BENCH", "flux", byte[].class)
+                        .consume(stream, "flux", byte[].class)
                         .take(count)
                         .doOnNext(ReactiveDelivery::value)
                         .flatMap(ReactiveDelivery::ack, concurrency)
                         .blockLast());
-        streams.deleteConsumer("BENCH", "flux");
+        for (String part : parts) {
+            streams.deleteConsumer(part, "flux");
+        }
         return rate;
     }
 

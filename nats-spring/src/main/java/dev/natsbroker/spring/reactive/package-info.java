@@ -1,4 +1,4 @@
-/** Thin templates with {@code Mono} and {@code Flux}; blocking calls of the client library run on the bounded elastic scheduler. */
+/** Templates with {@code Mono} and {@code Flux}. They wait without a thread, and signal on the starter's own threads instead of Reactor's shared schedulers. */
 @API(status = API.Status.STABLE)
 @NullMarked
 package dev.natsbroker.spring.reactive;
