@@ -1,11 +1,10 @@
 package dev.natsbroker.bench.spring;
 
-import dev.natsbroker.spring.partition.Partitioning;
-import java.util.stream.IntStream;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueOperations;
+import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.reactive.ReactiveDelivery;
 import dev.natsbroker.spring.reactive.ReactiveJetStreamOperations;
 import dev.natsbroker.spring.reactive.ReactiveKeyValueBucket;
@@ -28,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;

@@ -5,7 +5,9 @@ import io.nats.client.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +51,9 @@ final class PullBuffer {
 
     /** The loops that wait for places, in their order. */
     private final Queue<SerialTask> waiting = new ConcurrentLinkedQueue<>();
+
+    /** The partitions whose next messages may have been returned by an earlier subscription. */
+    private final Set<SerialTask> redelivering = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger openInboxes = new AtomicInteger();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -137,6 +142,18 @@ final class PullBuffer {
         }
     }
 
+    /**
+     * Keeps the first messages one at a time while a partition may redeliver. A stream without partitions redelivers before anything else. A
+     * partition's turn may come last in each short subscription, and its message would be returned until it has no deliveries left.
+     */
+    void mayRedeliver(SerialTask loop, boolean may) {
+        if (may) {
+            redelivering.add(loop);
+        } else {
+            redelivering.remove(loop);
+        }
+    }
+
     /** The messages have been {@linkplain #add added}, or will not arrive. */
     void release(int places) {
         if (places > 0) {
@@ -176,7 +193,9 @@ final class PullBuffer {
     private int allowed() {
         long wanted = demand.get();
         long window = Math.min(isFast && wanted < Long.MAX_VALUE ? FAST_WINDOW : WINDOW, WINDOW_BYTES / largestBytes);
-        return (int) Math.min(wanted, Math.max(1, Math.min(window, emitted)));
+        long taken = emitted;
+        long proven = taken < WINDOW && !redelivering.isEmpty() ? 1 : taken;
+        return (int) Math.min(wanted, Math.max(1, Math.min(window, proven)));
     }
 
     private void emit() {

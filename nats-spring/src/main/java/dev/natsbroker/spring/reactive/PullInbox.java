@@ -138,6 +138,15 @@ final class PullInbox implements ConnectionListener {
                 : last.metaData().pendingCount();
     }
 
+    /** Whether the next message may be a redelivery, as far as the complete last request tells. */
+    boolean mayRedeliver() {
+        Message last = request.last;
+        if (last == null) {
+            return sent == 0 ? limits.hasUnacknowledged() : request.wasTooSmall;
+        }
+        return last.metaData().deliveredCount() > 1;
+    }
+
     /** The most messages that the next request may ask for. */
     int batchMax() {
         return nextSize() == PullSize.SINGLE ? 1 : limits.batch();

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes the most that a request may name
  * @param ackWait how long a delivery is in progress; zero unless each is acknowledged explicitly
+ * @param hasUnacknowledged whether it had messages that may be due for redelivery
  */
-record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait) {
+record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait, boolean hasUnacknowledged) {
     /** A request that a failed server has taken with it is repeated after this time. */
     private static final Duration EXPIRY = Duration.ofSeconds(3);
 
@@ -27,7 +28,7 @@ record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait) {
     static PullLimits lookUp(Connection connection, JetStreamOptions options, String stream, String consumer) {
         try {
             ConsumerInfo info = connection.jetStreamManagement(options).getConsumerInfo(stream, consumer);
-            return of(info.getConsumerConfiguration());
+            return of(info.getConsumerConfiguration(), info.getNumAckPending() > 0);
         } catch (JetStreamApiException e) {
             throw JetStreamFailures.refused("Consuming " + nameOf(stream, consumer), e);
         } catch (IOException e) {
@@ -37,14 +38,15 @@ record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait) {
         }
     }
 
-    private static PullLimits of(ConsumerConfiguration config) {
+    private static PullLimits of(ConsumerConfiguration config, boolean hasUnacknowledged) {
         Duration expiry = config.getMaxExpires();
         Duration ackWait = config.getAckWait();
         return new PullLimits(
                 config.getMaxBatch() > 0 ? (int) config.getMaxBatch() : Integer.MAX_VALUE,
                 config.getMaxBytes() > 0 ? config.getMaxBytes() : Long.MAX_VALUE,
                 expiry == null || expiry.isZero() || expiry.compareTo(EXPIRY) > 0 ? EXPIRY : expiry,
-                ackWait == null || config.getAckPolicy() != AckPolicy.Explicit ? Duration.ZERO : ackWait);
+                ackWait == null || config.getAckPolicy() != AckPolicy.Explicit ? Duration.ZERO : ackWait,
+                hasUnacknowledged);
     }
 
     static String failure(String stream, String consumer, @Nullable String reason) {

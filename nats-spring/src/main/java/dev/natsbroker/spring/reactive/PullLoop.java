@@ -86,6 +86,7 @@ final class PullLoop implements ReactiveConsumers.Member {
                 }
             });
             consumption.add(loop);
+            buffer.mayRedeliver(loop.steps, isPartition);
             sink.onDispose(loop::dispose);
             loop.steps.trigger();
         });
@@ -93,6 +94,7 @@ final class PullLoop implements ReactiveConsumers.Member {
 
     private void dispose() {
         consumption.remove(this);
+        buffer.mayRedeliver(steps, false);
         lookUp.dispose();
         steps.trigger();
     }
@@ -136,6 +138,9 @@ final class PullLoop implements ReactiveConsumers.Member {
 
     /** A partition reserves places only for messages that it has, so that an empty one takes none from the others. */
     private void pullFrom(PullInbox current) {
+        if (isPartition && !current.mayRedeliver()) {
+            buffer.mayRedeliver(steps, false);
+        }
         long wanted = isPartition ? current.available() : Long.MAX_VALUE;
         if (wanted == 0) {
             buffer.stopWaiting(steps);

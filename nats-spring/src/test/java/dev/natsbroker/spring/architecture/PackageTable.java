@@ -50,7 +50,7 @@ final class PackageTable {
                 "object",
                 "support",
                 "support.converter");
-        row("topology", "core", "support");
+        row("topology", "core", "core.connection", "support");
         row("listener.method", "result", "core", "support", "support.converter");
         row("listener", "result", "event", "listener.method", "core", "observation", "support", "support.converter");
         row("listener.jetstream.consumer", "topology", "core", "support");

@@ -70,6 +70,23 @@ class ConsumeWindowTest {
                 .blockLast(LIMIT);
     }
 
+    /** Short subscriptions tend to ask the partitions in the same order, and so return a message of the same one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotReturnAMessageTwiceWhenSubscriptionsAreShort(boolean isPartitioned) {
+        Sources.Jobs jobs = stored(isPartitioned, 120);
+
+        List<Long> deliveries = jobs.deliveries(String.class)
+                .doOnNext(delivery -> delivery.ackConfirmed(LIMIT).block())
+                .map(delivery -> delivery.message().metaData().deliveredCount())
+                .take(3, false)
+                .repeat(39)
+                .collectList()
+                .block(LIMIT);
+
+        assertThat(deliveries).hasSize(120).allMatch(count -> count <= 2);
+    }
+
     @Test
     void shouldShareTheDemandAmongPartitions() {
         Sources.Jobs jobs = stored(true, 100);

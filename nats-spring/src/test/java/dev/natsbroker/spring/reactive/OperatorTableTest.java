@@ -109,23 +109,20 @@ class OperatorTableTest {
     }
 
     @AfterEach
-    void assertThatNothingIsLeft() throws Exception {
-        try {
-            assertThat(overlaps).as("concurrent signals").hasValue(0);
-            await().untilAsserted(() -> {
-                assertThat(subscriptions()).as("subscriptions").isEqualTo(lastingSubscriptions);
-                assertThat(sources.temporaryConsumers()).as("consumers").isZero();
-                assertThat(sources.connections.reactiveConsumers())
-                        .extracting("members", InstanceOfAssertFactories.COLLECTION)
-                        .isEmpty();
-            });
-        } finally {
-            sources.deleteAll();
-        }
+    void assertThatNothingIsLeft() {
+        assertThat(overlaps).as("concurrent signals").hasValue(0);
+        await().untilAsserted(() -> {
+            assertThat(subscriptions()).as("subscriptions").isEqualTo(lastingSubscriptions);
+            assertThat(sources.connections.reactiveConsumers())
+                    .extracting("members", InstanceOfAssertFactories.COLLECTION)
+                    .isEmpty();
+        });
     }
 
+    /** Threads and the consumers of buckets end when they have been idle for some seconds. */
     @AfterAll
-    static void assertThatNoThreadIsLeft() {
+    static void assertThatNothingIsLeftLater() {
+        await().untilAsserted(() -> assertThat(sources.temporaryConsumers()).isZero());
         sources.close();
         await().until(() -> Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)
