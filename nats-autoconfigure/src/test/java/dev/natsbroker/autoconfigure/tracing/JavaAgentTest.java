@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class JavaAgentTest {
                 "reactive publish",
                 "publish with a key",
                 "callback of a publish",
+                "callback of a request",
                 "listener of the outbox",
                 "listener that a request has started"
             })
@@ -73,9 +75,10 @@ class JavaAgentTest {
         assertThat(tracesOf(scenario)).hasSize(TracedApplication.REQUESTS).containsOnly("own");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"callback of a request", "message without a trace"})
-    void shouldNeverJoinTheTraceOfAnotherRequest(String scenario) {
-        assertThat(tracesOf(scenario)).hasSize(TracedApplication.REQUESTS).doesNotContain("foreign");
+    @Test
+    void shouldNotPutAMessageWithoutATraceIntoThatOfARequest() {
+        assertThat(tracesOf("message without a trace"))
+                .hasSize(TracedApplication.REQUESTS)
+                .doesNotContain("foreign");
     }
 }

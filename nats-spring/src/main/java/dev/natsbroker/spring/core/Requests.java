@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.AgentTrace;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.OutboundMessage;
@@ -102,7 +103,7 @@ final class Requests {
                             }
                             return reply;
                         },
-                        continuations);
+                        AgentTrace.current().on(continuations));
     }
 
     /** The client library cancels a request that has no responders without a message; its other cancellations have one. */
