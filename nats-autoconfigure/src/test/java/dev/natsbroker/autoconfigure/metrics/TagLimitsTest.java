@@ -82,10 +82,14 @@ class TagLimitsTest {
                     for (int i = 0; i < 120; i++) {
                         consumeOne(context, ConsumerConfiguration.builder().name("visitor" + i));
                     }
+                    consumeOne(
+                            context,
+                            ConsumerConfiguration.builder().durable("expires").inactiveThreshold(LIMIT));
+                    consumeOne(context, ConsumerConfiguration.builder().durable("billing"));
 
                     await().untilAsserted(() -> assertThat(valuesOf(context, LISTENER))
-                            .hasSize(101)
-                            .contains("visitor0", "visitor99", "other"));
+                            .hasSize(102)
+                            .contains("visitor0", "visitor99", "other", "billing"));
                 });
     }
 

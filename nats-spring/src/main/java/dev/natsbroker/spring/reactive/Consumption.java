@@ -39,6 +39,7 @@ final class Consumption implements ReactiveConsumers.Member {
     private volatile @Nullable CompletableFuture<Boolean> idle;
     private volatile boolean isAbandoned;
     private volatile boolean isShutDown;
+    private volatile boolean isDurable;
 
     /** Whether the flux has ended, and has returned what it had pulled. Its deliveries may still be in progress. */
     private volatile boolean hasEnded;
@@ -108,15 +109,17 @@ final class Consumption implements ReactiveConsumers.Member {
         loops.remove(loop);
     }
 
-    void started() {
+    void started(PullLimits limits) {
+        isDurable = !limits.isTemporary();
         if (!isAbandoned) {
             all.recovered(name());
         }
     }
 
     private DeliveryInProgress begin(Pulled pulled) {
-        Observation observation =
-                observations.startTemporary(connections.getName(), consumer, stream, pulled.message());
+        Observation observation = isDurable
+                ? observations.start(connections.getName(), consumer, stream, pulled.message())
+                : observations.startTemporary(connections.getName(), consumer, stream, pulled.message());
         DeliveryInProgress delivery = new DeliveryInProgress(pulled, observation, this::ended);
         DeliveryInProgress previous = latest;
         if (previous != null && !previous.hasEnded()) {

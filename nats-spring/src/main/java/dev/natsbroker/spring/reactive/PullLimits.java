@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the most that a request may name
  * @param ackWait how long a delivery is in progress; zero unless each is acknowledged explicitly
  * @param hasUnacknowledged whether it had messages that may be due for redelivery
+ * @param isTemporary whether the server removes the consumer when it is not used
  */
-record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait, boolean hasUnacknowledged) {
+record PullLimits(
+        int batch, long bytes, Duration expiry, Duration ackWait, boolean hasUnacknowledged, boolean isTemporary) {
     /** A request that a failed server has taken with it is repeated after this time. */
     private static final Duration EXPIRY = Duration.ofSeconds(3);
 
@@ -41,12 +43,14 @@ record PullLimits(int batch, long bytes, Duration expiry, Duration ackWait, bool
     private static PullLimits of(ConsumerConfiguration config, boolean hasUnacknowledged) {
         Duration expiry = config.getMaxExpires();
         Duration ackWait = config.getAckWait();
+        Duration inactive = config.getInactiveThreshold();
         return new PullLimits(
                 config.getMaxBatch() > 0 ? (int) config.getMaxBatch() : Integer.MAX_VALUE,
                 config.getMaxBytes() > 0 ? config.getMaxBytes() : Long.MAX_VALUE,
                 expiry == null || expiry.isZero() || expiry.compareTo(EXPIRY) > 0 ? EXPIRY : expiry,
                 ackWait == null || config.getAckPolicy() != AckPolicy.Explicit ? Duration.ZERO : ackWait,
-                hasUnacknowledged);
+                hasUnacknowledged,
+                config.getDurable() == null || (inactive != null && !inactive.isZero()));
     }
 
     static String failure(String stream, String consumer, @Nullable String reason) {

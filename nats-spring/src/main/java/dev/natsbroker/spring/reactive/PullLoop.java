@@ -211,7 +211,7 @@ final class PullLoop implements ReactiveConsumers.Member {
         PullRequests requests = new PullRequests(found.connection, connections.getJetStreamOptions(), stream, consumer);
         try {
             inbox = new PullInbox(found.connection, requests, found.limits, buffer, this::post, this::rejected);
-            consumption.started();
+            consumption.started(found.limits);
         } catch (IllegalStateException closed) {
             buffer.inboxClosed(); // the next look-up tells whether another connection follows
         }
