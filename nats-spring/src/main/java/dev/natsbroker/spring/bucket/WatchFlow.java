@@ -1,7 +1,9 @@
 package dev.natsbroker.spring.bucket;
 
+import dev.natsbroker.spring.NatsClock;
 import io.nats.client.Connection;
 import io.nats.client.Message;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -10,12 +12,18 @@ import org.jspecify.annotations.Nullable;
  * that have a backlog take turns. Thread-safe.
  */
 final class WatchFlow {
+    /** Checked once a second, this passes the turn on before a waiting listing reaches its default timeout of two seconds. */
+    private static final Duration SILENCE_MAX = Duration.ofMillis(500);
+
     private final Connection connection;
     private final ByteTurns windows;
     private final AtomicReference<ByteTurns.@Nullable Turn> turn = new AtomicReference<>();
     private volatile String answered = "";
     private volatile boolean hasBacklog;
     private volatile boolean isClosed;
+
+    /** When the turn began or a message arrived, in real time. */
+    private volatile long activeNanos;
 
     WatchFlow(Connection connection) {
         this.connection = connection;
@@ -24,6 +32,7 @@ final class WatchFlow {
 
     /** Call this as early as possible for each message. A status, or the last message of a backlog, ends a window. Does not block. */
     void arrived(Message message) {
+        activeNanos = NatsClock.system().nanoTime();
         if (!message.isStatusMessage()) {
             hasBacklog = message.metaData().pendingCount() > 0;
         }
@@ -46,6 +55,7 @@ final class WatchFlow {
             close();
         } else {
             next.begun()
+                    .thenRun(() -> activeNanos = NatsClock.system().nanoTime())
                     .thenRunAsync(() -> send(subject), connection.getOptions().getExecutor());
         }
     }
@@ -53,6 +63,13 @@ final class WatchFlow {
     private void send(String subject) {
         connection.publish(subject, new byte[0]);
         if (!hasBacklog) {
+            endWindow();
+        }
+    }
+
+    /** A consumer that was deleted, or whose server has failed, never ends its window. */
+    void endSilentWindow() {
+        if (NatsClock.system().nanoTime() - activeNanos > SILENCE_MAX.toNanos()) {
             endWindow();
         }
     }

@@ -163,6 +163,7 @@ final class WatchSubscription {
         if (handling && paced == null) {
             flow.endWindow(); // its end waits behind the callback too
         }
+        flow.endSilentWindow();
         if (!handling
                 && (paced == null || paced.isEmpty())
                 && System.nanoTime() - heardNanos > SILENCE_MAX.toNanos()

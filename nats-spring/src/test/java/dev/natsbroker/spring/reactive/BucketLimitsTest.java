@@ -12,6 +12,7 @@ import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.object.ObjectStoreTemplate;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.nats.client.Connection;
 import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueWatchOption;
@@ -32,8 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -160,6 +163,45 @@ class BucketLimitsTest {
         assertAllArrive(100, n -> files.get("a").last());
         assertAllArrive(
                 100, n -> onOwnThread(() -> stores.bucket("files").get("a").getContentAsByteArray().length));
+    }
+
+    @Test
+    void shouldListWhileAWatchPausesWhoseConsumerIsGone() throws Exception {
+        // given a watch that has received its first window
+        putLarge(10);
+        keyValue.createOrUpdate(KeyValueConfiguration.builder("gone")
+                .storageType(StorageType.Memory)
+                .build());
+        for (int n = 0; n < 400; n++) {
+            keyValue.bucket("gone", byte[].class).put("k" + n, new byte[10_000]);
+        }
+        Connection observer = nats.connect();
+        AtomicInteger answers = new AtomicInteger();
+        observer.createDispatcher(answer -> answers.incrementAndGet()).subscribe("$JS.FC.>");
+        observer.flush(LIMIT);
+        BaseSubscriber<Object> slow = new BaseSubscriber<>() {
+            @Override
+            protected void hookOnSubscribe(Subscription subscription) {
+                request(1);
+            }
+        };
+        open.add(slow);
+        new ReactiveKeyValueTemplate(keyValue)
+                .bucket("gone", byte[].class)
+                .watch(List.of(">"))
+                .subscribe(slow);
+        await().until(() -> observer.jetStreamManagement().getConsumers("KV_gone").stream()
+                .anyMatch(consumer -> consumer.getDelivered().getConsumerSequence() > 190));
+
+        // when it asks for a window that never comes
+        keyValue.deleteBucket("gone");
+        await().until(() -> {
+            slow.request(5);
+            return answers.get() > 0;
+        });
+
+        // then
+        assertThat(blocking.history("a")).hasSize(10);
     }
 
     @Test
