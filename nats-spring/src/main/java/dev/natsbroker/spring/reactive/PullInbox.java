@@ -126,8 +126,12 @@ final class PullInbox implements ConnectionListener {
                 current.isSent ? current.deadlineNanos - NatsClock.system().nanoTime() : GRACE_NANOS);
     }
 
-    /** How many messages the consumer has, as far as the complete last request tells. */
+    /** How many messages the consumer has, as far as the complete last request tells. At least one if {@link #awaitMessage} is not possible. */
     long available() {
+        return Math.max(limits.bytes() == 0 ? 1 : 0, reported());
+    }
+
+    private long reported() {
         Message last = request.last;
         if (last == null) {
             return request.wasTooSmall ? 1 : 0;

@@ -204,6 +204,10 @@ final class Sources implements AutoCloseable {
             this.isPartitioned = isPartitioned;
         }
 
+        String stream() {
+            return stream.stream();
+        }
+
         void publish(int number) {
             publish(number, ("" + number).getBytes(UTF_8));
         }
