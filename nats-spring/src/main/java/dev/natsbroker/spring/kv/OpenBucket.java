@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.kv;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketListing;
 import dev.natsbroker.spring.bucket.BucketTarget;
@@ -61,7 +62,8 @@ final class OpenBucket {
         this.jetStream = target.connection().jetStream(target.options());
         this.configuration = keyValue.getStatus().getConfiguration();
         this.writePrefix = writePrefix(target, configuration.getMirror());
-        this.reads = new ValueReads(target.connection(), configuration.getBackingConfig(), requestTimeout());
+        this.reads = new ValueReads(
+                target.connection(), configuration.getBackingConfig(), requestTimeout(), NatsClock.system()::nanoTime);
     }
 
     static OpenBucket open(Connection connection, String bucket, KeyValueOptions options) {

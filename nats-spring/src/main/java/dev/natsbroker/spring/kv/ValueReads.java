@@ -10,13 +10,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the values of one bucket in turns. A value's size is unknown until it arrives, so a read counts as the largest possible value at first,
  * and as less while values are small. It never counts as less than a quarter, so that the connection survives if all values in flight turn out
- * to be large. Thread-safe.
+ * to be large.
+ *
+ * <p>While a bucket's reads time out and none is answered, they count as empty. They would otherwise hold all turns, and a server that hangs
+ * would stop the reads of every other bucket. Thread-safe.
  */
 final class ValueReads {
     /** The highest {@code max_payload} that NATS recommends. Larger values count once they have been seen. */
@@ -33,14 +37,22 @@ final class ValueReads {
 
     private final ByteTurns turns;
     private final Duration timeout;
+    private final LongSupplier clock;
     private final long least;
 
     /** An estimate, so a lost update does no harm. */
     private volatile long expected;
 
-    ValueReads(Connection connection, StreamConfiguration stream, Duration timeout) {
+    private volatile long answeredNanos;
+    private volatile long silentUntilNanos;
+
+    /** @param clock in real time, as the timeouts of requests */
+    ValueReads(Connection connection, StreamConfiguration stream, Duration timeout, LongSupplier clock) {
         this.turns = BucketBudget.of(connection).reads();
         this.timeout = timeout;
+        this.clock = clock;
+        this.answeredNanos = clock.getAsLong();
+        this.silentUntilNanos = answeredNanos;
         long largest = Math.min(
                 positiveOrLargest(connection.getMaxPayload()), positiveOrLargest(stream.getMaximumMessageSize()));
         // Without direct gets, the value arrives in Base64.
@@ -56,10 +68,14 @@ final class ValueReads {
     @Nullable
     KeyValueEntry read(Read read) throws IOException, JetStreamApiException, InterruptedException {
         ByteTurns.Turn turn = turns.await(this::bytes, timeout);
+        long sentNanos = clock.getAsLong();
         try {
             KeyValueEntry entry = read.run();
             answered(turn, entry);
             return entry;
+        } catch (IOException e) {
+            failed(sentNanos);
+            throw e;
         } finally {
             turn.end(false);
         }
@@ -70,7 +86,7 @@ final class ValueReads {
             Supplier<CompletableFuture<@Nullable KeyValueEntry>> read, Executor sender) {
         ByteTurns.Turn turn = turns.take(this::bytes);
         CompletableFuture<?> begun = turn.begun();
-        CompletableFuture<@Nullable KeyValueEntry> response = begun.thenComposeAsync(any -> read.get(), sender);
+        CompletableFuture<@Nullable KeyValueEntry> response = begun.thenComposeAsync(any -> send(read), sender);
         response.whenComplete((entry, failure) -> {
             if (failure == null) {
                 answered(turn, entry);
@@ -87,13 +103,34 @@ final class ValueReads {
         return result;
     }
 
+    private CompletableFuture<@Nullable KeyValueEntry> send(Supplier<CompletableFuture<@Nullable KeyValueEntry>> read) {
+        long sentNanos = clock.getAsLong();
+        return read.get().whenComplete((entry, failure) -> {
+            if (failure != null) {
+                failed(sentNanos);
+            }
+        });
+    }
+
+    /** A read that fails early, as during an election, has not held its turn for long. */
+    private void failed(long sentNanos) {
+        long now = clock.getAsLong();
+        if (now - sentNanos > timeout.toNanos() / 2 && sentNanos - answeredNanos >= 0) {
+            silentUntilNanos = now + 2 * timeout.toNanos();
+        }
+    }
+
     private void answered(ByteTurns.Turn turn, @Nullable KeyValueEntry entry) {
+        long now = clock.getAsLong();
+        answeredNanos = now;
+        silentUntilNanos = now;
         long before = expected;
         expected = Math.max(entry == null ? 0 : entry.getDataLen(), before - before / 8);
         turn.end(true);
     }
 
     private long bytes() {
-        return Math.max(least, expected) + ENVELOPE_BYTES;
+        boolean isSilent = silentUntilNanos - clock.getAsLong() > 0;
+        return isSilent ? 0 : Math.max(least, expected) + ENVELOPE_BYTES;
     }
 }

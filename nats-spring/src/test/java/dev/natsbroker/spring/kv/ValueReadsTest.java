@@ -4,12 +4,15 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
+import io.nats.client.Connection;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.StreamConfiguration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,14 +23,22 @@ class ValueReadsTest {
     static final BrokerFixture nats = new BrokerFixture();
 
     private final Queue<CompletableFuture<@Nullable KeyValueEntry>> inFlight = new ArrayDeque<>();
+    private final AtomicLong nanos = new AtomicLong();
 
-    private List<CompletableFuture<@Nullable KeyValueEntry>> startReads(int maxValueSize) {
+    private ValueReads bucket(Connection connection, int maxValueSize) {
         StreamConfiguration stream = StreamConfiguration.builder()
                 .name("KV_pages")
                 .allowDirect(true)
                 .maximumMessageSize(maxValueSize)
                 .build();
-        ValueReads reads = new ValueReads(nats.connect(), stream, LIMIT);
+        return new ValueReads(connection, stream, LIMIT, nanos::get);
+    }
+
+    private List<CompletableFuture<@Nullable KeyValueEntry>> startReads(int maxValueSize) {
+        return startReads(bucket(nats.connect(), maxValueSize));
+    }
+
+    private List<CompletableFuture<@Nullable KeyValueEntry>> startReads(ValueReads reads) {
         return Stream.generate(() -> reads.request(this::send, Runnable::run))
                 .limit(1_000)
                 .toList();
@@ -53,6 +64,36 @@ class ValueReadsTest {
         answer(500);
 
         assertThat(inFlight).hasSize(47);
+    }
+
+    private void fail() {
+        inFlight.remove().completeExceptionally(new TimeoutException());
+    }
+
+    @Test
+    void shouldReadAnotherBucketWhileOneDoesNotRespond() {
+        Connection connection = nats.connect();
+        startReads(bucket(connection, -1));
+        CompletableFuture<@Nullable KeyValueEntry> other =
+                bucket(connection, -1).request(() -> CompletableFuture.completedFuture(null), Runnable::run);
+
+        nanos.addAndGet(LIMIT.toNanos());
+        fail();
+
+        assertThat(other).isCompleted();
+    }
+
+    @Test
+    void shouldKeepTheLimitIfAReadFailsEarlyOrOthersAreAnswered() {
+        startReads(-1);
+        fail();
+        assertThat(inFlight).hasSize(11);
+
+        nanos.addAndGet(LIMIT.toNanos());
+        answer(1);
+        fail();
+
+        assertThat(inFlight).hasSizeLessThan(20);
     }
 
     @Test
