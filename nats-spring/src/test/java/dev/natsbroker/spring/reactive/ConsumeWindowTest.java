@@ -11,9 +11,9 @@ import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -119,8 +119,9 @@ class ConsumeWindowTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotUseUpDeliveriesWhenAnIdleSubscriberIsCancelledOften(boolean isPartitioned) {
-        Sources.Jobs jobs = sources.jobs(isPartitioned);
-        Queue<Integer> done = new ConcurrentLinkedQueue<>();
+        // A job that is in transit when that request is dropped has to wait for its redelivery.
+        Sources.Jobs jobs = sources.jobs(isPartitioned, Duration.ofSeconds(2));
+        Set<Integer> done = ConcurrentHashMap.newKeySet();
         Flux<Integer> acknowledged = jobs.acknowledged().doOnNext(done::add);
         AtomicInteger timeouts = new AtomicInteger();
         Disposable impatient = acknowledged

@@ -174,6 +174,10 @@ final class Sources implements AutoCloseable {
 
     /** An empty stream, whose consumer allows five deliveries, and has no redelivery by time. */
     Jobs jobs(boolean isPartitioned) {
+        return jobs(isPartitioned, Duration.ofHours(1));
+    }
+
+    Jobs jobs(boolean isPartitioned, Duration ackWait) {
         String name = "S" + names.incrementAndGet();
         Partitioning partitioning = new Partitioning(name, PARTITIONS, "id", List.of(name + ".{id}"));
         StreamConfiguration whole = StreamConfiguration.builder()
@@ -184,7 +188,7 @@ final class Sources implements AutoCloseable {
         ConsumerConfiguration consumer = ConsumerConfiguration.builder()
                 .durable("worker")
                 .maxDeliver(5)
-                .ackWait(Duration.ofHours(1))
+                .ackWait(ackWait)
                 .build();
         for (int i = 0; i < (isPartitioned ? PARTITIONS : 1); i++) {
             StreamConfiguration stream = isPartitioned ? partitioning.configure(partitioning.declare(whole), i) : whole;
