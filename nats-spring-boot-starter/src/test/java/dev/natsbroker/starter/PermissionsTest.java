@@ -22,6 +22,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
 import dev.natsbroker.spring.lock.NatsLockRegistry;
+import dev.natsbroker.spring.object.ObjectStoreOperations;
 import dev.natsbroker.spring.service.NatsEndpoint;
 import dev.natsbroker.spring.service.NatsService;
 import io.nats.client.Connection;
@@ -184,6 +185,11 @@ class PermissionsTest {
             var files = context.getBean(Connection.class).objectStore("files");
             files.put("list", new byte[300_000]);
             files.get("list", OutputStream.nullOutputStream());
+            assertThat(context.getBean(ObjectStoreOperations.class)
+                            .bucket("files")
+                            .get("list")
+                            .getContentAsByteArray())
+                    .hasSize(300_000);
             files.delete("list");
             context.getBean(Shop.class).locks.obtain("tea").acquire(LIMIT).close();
 

@@ -119,6 +119,9 @@ record StreamPermissions(PermissionList list, String api, String stream) {
                 api + "DIRECT.GET." + stream,
                 api + "DIRECT.GET." + stream + ".>");
         watch();
+        if (stream.startsWith(OBJECTS)) {
+            pull("*"); // for downloads
+        }
         removeTemporaryConsumers();
         list.publish(Need.NEEDED, "remove entries for good", api + "STREAM.PURGE." + stream);
     }
