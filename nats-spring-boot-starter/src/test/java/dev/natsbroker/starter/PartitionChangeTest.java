@@ -1,5 +1,6 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -275,6 +276,25 @@ class PartitionChangeTest extends PartitionChangeFixture {
         publish(old).join();
 
         publish(start(2, IDLE)).join();
+
+        assertHandledOnceAndInOrder();
+        consuming.dispose();
+    }
+
+    @Test
+    void shouldLetAReactiveConsumerFollowAfterItsContextWasStopped() {
+        var old = start(2, IDLE, DECLARED);
+        Disposable consuming = old.getBean(ReactiveJetStreamOperations.class)
+                .consume(name, "billing", String.class)
+                .doOnNext(delivery -> handled.add(Integer.valueOf(delivery.value())))
+                .concatMap(delivery -> delivery.ackConfirmed(LIMIT))
+                .subscribe();
+        publish(old).join();
+        assertHandledOnceAndInOrder();
+        old.stop();
+        old.start();
+
+        publish(start(4, IDLE)).join();
 
         assertHandledOnceAndInOrder();
         consuming.dispose();

@@ -4,9 +4,11 @@ import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.partition.ReadableStreams;
+import io.nats.client.Connection;
 import io.nats.client.api.StreamInfo;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -18,6 +20,8 @@ record StreamPulls(PartitionChecks checks, String stream, String consumer, Sourc
         /** Pulls from one stream until it is cancelled or fails. */
         Flux<Void> from(String stream, boolean isPartition);
     }
+
+    private record Reader(Connection connection, ReadableStreams streams) {}
 
     Flux<Void> run() {
         return Flux.defer(this::fromWhole)
@@ -43,10 +47,9 @@ record StreamPulls(PartitionChecks checks, String stream, String consumer, Sourc
     }
 
     private Flux<Void> fromPartitions(Partitioning first) {
-        return checks.<ReadableStreams>ask(
-                        connection -> new ReadableStreams(connection, JetStreamApi.optionsOf(connection), consumer))
-                .flatMapMany(readable -> namesIn(readable, first)
-                        .concatWith(checks.periodically(partitioning().flatMap(now -> namesIn(readable, now)))))
+        AtomicReference<@Nullable Reader> reader = new AtomicReference<>();
+        return namesIn(reader, first)
+                .concatWith(checks.periodically(partitioning().flatMap(now -> namesIn(reader, now))))
                 .flatMapIterable(names -> names)
                 .distinct()
                 .flatMap(
@@ -62,8 +65,17 @@ record StreamPulls(PartitionChecks checks, String stream, String consumer, Sourc
                         .flatMap(present -> Mono.error(failure)));
     }
 
-    private Mono<List<String>> namesIn(ReadableStreams readable, Partitioning partitioning) {
-        return checks.ask(connection -> readable.of(partitioning));
+    /** A context that was stopped and started again has another connection. */
+    private Mono<List<String>> namesIn(AtomicReference<@Nullable Reader> reader, Partitioning partitioning) {
+        return checks.ask(connection -> {
+            Reader known = reader.get();
+            if (known == null || known.connection.getStatus() == Connection.Status.CLOSED) {
+                known = new Reader(
+                        connection, new ReadableStreams(connection, JetStreamApi.optionsOf(connection), consumer));
+                reader.set(known);
+            }
+            return known.streams.of(partitioning);
+        });
     }
 
     private Mono<Partitioning> partitioning() {
