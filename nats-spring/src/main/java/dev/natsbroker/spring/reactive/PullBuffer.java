@@ -58,7 +58,6 @@ final class PullBuffer {
     private final AtomicInteger openInboxes = new AtomicInteger();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private volatile boolean isClosed;
-    private volatile boolean hasPartitions;
 
     /** The size of the largest recent message; assumed to be large at first. */
     private volatile long largestBytes = 1 << 20;
@@ -125,7 +124,6 @@ final class PullBuffer {
      * @param isPartition whether it gets half of the window at most, so that another request is on its way while its messages are handled
      */
     int reserve(SerialTask loop, long wanted, boolean isPartition) {
-        hasPartitions = isPartition;
         if (!waiting.contains(loop)) {
             waiting.add(loop);
         }
@@ -184,14 +182,11 @@ final class PullBuffer {
         }
     }
 
-    /**
-     * No places until half of the window is free. A fast subscriber waits for each round trip anyway, so its one request asks for nearly all. An
-     * arriving message is held before its place is released, so the places are read first.
-     */
+    /** No places until half of the window is free. An arriving message is held before its place is released, so the places are read first. */
     private int room() {
         int used = reserved.get() + held.get();
         int allowed = allowed();
-        return used > allowed / (isFast && !hasPartitions ? 8 : 2) ? 0 : allowed - used;
+        return used > allowed / 2 ? 0 : allowed - used;
     }
 
     /** A cancellation costs each waiting message a delivery, so no more may wait than the subscriber has shown that it takes. */
