@@ -69,6 +69,11 @@ final class AccountHops {
         hops.get(--depth).publisher = null; // must not keep a closed connection
     }
 
+    /** Drops the cached headers. */
+    void sweep() {
+        hops.forEach(hop -> hop.requesters.clear());
+    }
+
     /** Whether the message being published has already crossed an account boundary. */
     boolean isUnderWay() {
         return depth > 0;

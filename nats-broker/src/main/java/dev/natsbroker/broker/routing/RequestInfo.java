@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ public final class RequestInfo {
     /** The headers that one thread wrote most recently, cached because requesters send repeatedly. Owned by that thread. */
     static final class Recent {
         private final @Nullable Written[] written = new @Nullable Written[64];
+
+        /** Drops all headers, which keep closed connections and removed imports reachable. */
+        void clear() {
+            Arrays.fill(written, null);
+        }
     }
 
     /**

@@ -108,6 +108,7 @@ public final class Router {
     /** Releases what the caches hold of removed subscriptions and accounts. */
     public void sweep() {
         recent.clear();
+        hops.sweep();
         caches.values().forEach(MatchCache::sweep);
         caches.keySet().removeIf(Account::isRemoved);
     }
