@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Accounts {
     private final Map<String, Account> byName = new ConcurrentHashMap<>();
     private final List<Consumer<Account>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Account>> removalListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
     private final List<Map<Account, ?>> tables = new CopyOnWriteArrayList<>();
     private final HeapBudget heap;
@@ -47,6 +48,11 @@ public final class Accounts {
         listeners.add(listener);
     }
 
+    /** Calls {@code listener} for each account that is removed from now on. */
+    public void watchRemovals(Consumer<Account> listener) {
+        removalListeners.add(listener);
+    }
+
     /** Calls {@code listener}, on any thread, for each account that gains or loses a leaf node connection. */
     public void watchLeafNodes(Consumer<Account> listener) {
         leafNodeListeners.add(listener);
@@ -68,6 +74,7 @@ public final class Accounts {
         if (removed != null) {
             removed.markRemoved();
             tables.forEach(table -> table.remove(removed));
+            removalListeners.forEach(listener -> listener.accept(removed));
         }
     }
 

@@ -109,10 +109,21 @@ public final class RemoteInterest {
 
     /** Moves all subscriptions to {@code successor}: the local account was replaced, and the remote server will not announce them again. */
     public void moveTo(RemoteInterest successor) {
-        List<Subscription> moving = List.copyOf(subscriptions.values());
+        take().forEach(successor::set);
+    }
+
+    /** Moves all subscriptions to {@code unknown}, because the local account was removed. */
+    public void moveTo(UnknownAccounts unknown) {
+        take().forEach(interest -> unknown.set(account, interest));
+    }
+
+    private List<PeerInterest> take() {
+        byte[] name = account.getBytes(StandardCharsets.UTF_8);
+        List<PeerInterest> taken = subscriptions.values().stream()
+                .map(each -> new PeerInterest(each.origin(), name, each.subject(), each.queue(), each.weight()))
+                .toList();
         clear();
-        moving.forEach(each ->
-                successor.set(new PeerInterest(each.origin(), null, each.subject(), each.queue(), each.weight())));
+        return taken;
     }
 
     /** Removes all subscriptions after the connection has closed, in batches if there are many. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,31 @@ class AddedAccountsTest {
                     "interest at " + other.name(), () -> other.subjects("X").contains("news"));
         }
         receiver.close();
+    }
+
+    @Test
+    void shouldRememberWhoListensElsewhereInAnAccountThatOneServerRemovesAndAddsAgain() {
+        add();
+        SimulatedServer first = network.servers().get(0);
+        SimulatedClient own = network.connect("own", first, "X");
+        own.subscribe("own", null);
+        List<SimulatedServer> others = network.servers().stream().skip(1).toList();
+        others.forEach(other -> network.connect("r", other, "X").subscribe("news." + other.name(), null));
+        network.awaitQuiet();
+
+        own.close();
+        first.reload(conf -> conf.replace(ADDED, "accounts {\n"));
+        for (SimulatedServer other : others) {
+            network.await(
+                    "no interest of the removed account at " + other.name(),
+                    () -> !other.subjects("X").contains("own"));
+        }
+        add(first);
+
+        for (SimulatedServer other : others) {
+            network.await(
+                    "interest of " + other.name(), () -> first.subjects("X").contains("news." + other.name()));
+        }
     }
 
     private void add() {

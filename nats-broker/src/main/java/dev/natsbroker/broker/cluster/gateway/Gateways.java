@@ -340,6 +340,12 @@ public final class Gateways implements AutoCloseable {
         outbound().forEach(gateway -> gateway.connection().loop().run(() -> gateway.renew(account)));
     }
 
+    /** Handles a removed account. Any thread. */
+    public void accountRemoved(Account account) {
+        inbound.forEach(gateway -> gateway.connection().loop().run(() -> gateway.withdraw(account)));
+        outbound().forEach(gateway -> gateway.connection().loop().run(() -> gateway.removed(account)));
+    }
+
     /** Sends the updated gateway URLs to the other clusters after a server joined or left this one, so that they can fail over. Any thread. */
     public void urlsChanged() {
         for (InboundGateway gateway : inbound) {
@@ -369,7 +375,7 @@ public final class Gateways implements AutoCloseable {
     private void expectReply(Account account, String shortName, byte[] mapped) {
         for (RemoteCluster remote : remotes.values()) {
             OutboundGateway connection = remote.connection();
-            if (connection != null && remote.shortName().equals(shortName)) {
+            if (connection != null && remote.shortName().equals(shortName) && !account.isRemoved()) {
                 connection.linkOf(account).expect(mapped);
             }
         }

@@ -151,11 +151,11 @@ final class InboundGateway extends Gateway {
     /** Announces the current interest in {@code account}, and all later changes. */
     void announce(Account account) {
         Followed before = followed.get(account.name());
-        if (isClosing() || peer == null || before != null && before.account() == account) {
+        if (isClosing() || peer == null || account.isRemoved() || before != null && before.account() == account) {
             return;
         }
         if (before != null) { // the account was removed from the configuration and added again as a new instance
-            before.account().interest().unfollow(before.listener());
+            withdraw(before.account());
         }
         latestName = null; // the cached account may be unknown or the old instance
         unwanted.welcome(account.name());
@@ -168,6 +168,22 @@ final class InboundGateway extends Gateway {
         connection.flush();
         connection.send(gateways.command(Gateways.ALL_INTEREST_ENDS, account).line("INFO"));
         connection.flush();
+    }
+
+    /** Withdraws the interest in a removed account, and lets go of it. */
+    void withdraw(Account account) {
+        latestName = null;
+        latest = null;
+        String name = account.name();
+        Followed known = followed.get(name);
+        if (known != null && known.account() == account) {
+            followed.remove(name);
+            // The new listener starts before the old one stops, so that no subscription is missed.
+            InterestListener withdrawal = announcer.listenerForAny((key, count, target) -> write(name, key, 0, target));
+            account.interest().followAlike(OF_CLUSTER, withdrawal);
+            account.interest().unfollow(known.listener());
+            account.interest().unfollow(withdrawal);
+        }
     }
 
     private static void write(String account, InterestKey key, int count, Staging target) {

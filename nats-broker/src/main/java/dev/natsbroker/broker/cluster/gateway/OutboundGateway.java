@@ -168,12 +168,21 @@ final class OutboundGateway extends Gateway {
     /** Handles a new account, or one that was removed from the configuration and added again as a new instance. */
     void renew(Account account) {
         GatewayLink known = links.get(account.name());
-        if (known != null && known.account() != account) {
+        if (known != null && known.account() != account && !account.isRemoved()) {
             GatewayLink made = newLink(account);
             links.put(account.name(), made);
             known.remote().moveTo(made.remote());
         }
         unknown.take(account.name()).forEach(this::onInterest);
+    }
+
+    /** Lets go of a removed account. The remote cluster's interest is retained, because the account may be added again. */
+    void removed(Account account) {
+        GatewayLink known = links.get(account.name());
+        if (known != null && known.account() == account) {
+            links.remove(account.name());
+            known.remote().moveTo(unknown);
+        }
     }
 
     @Override

@@ -230,7 +230,9 @@ final class Route extends PeerSession {
     private void announce(List<Account> carried) {
         connection.loop().run(() -> {
             if (isRegistered && !connection.isClosing()) {
-                carried.forEach(account -> accountOf(account).announceTo(announcer));
+                carried.stream()
+                        .filter(account -> !account.isRemoved())
+                        .forEach(account -> accountOf(account).announceTo(announcer));
             }
         });
     }
@@ -238,7 +240,7 @@ final class Route extends PeerSession {
     /** Handles an account that was added, or removed and added again. Any thread. */
     void added(Account account, boolean isCarried) {
         connection.loop().run(() -> {
-            if (accounts.containsKey(account.name())) {
+            if (accounts.containsKey(account.name()) && !account.isRemoved()) {
                 accountOf(account);
             }
             unknown.take(account.name()).forEach(this::onInterest);
@@ -246,6 +248,19 @@ final class Route extends PeerSession {
         if (isCarried) {
             announce(List.of(account));
         }
+    }
+
+    /** Lets go of a removed account. The remote server's interest is retained, because the account may be added again. Any thread. */
+    void removed(Account account) {
+        connection.loop().run(() -> {
+            RouteLink known = linkOf(account);
+            if (known != null) {
+                accounts.remove(account.name());
+                latest = null;
+                known.remote().moveTo(unknown);
+                known.leave(announcer);
+            }
+        });
     }
 
     /** Releases an account that moves to a dedicated route. Any thread. */

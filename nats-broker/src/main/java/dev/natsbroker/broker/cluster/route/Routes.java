@@ -282,6 +282,11 @@ public final class Routes implements AutoCloseable {
                 .forEach(peer -> peer.routes().forEach(route -> route.added(account, peer.carries(route, account)))));
     }
 
+    /** Handles a removed account. Any thread. */
+    public void accountRemoved(Account account) {
+        owner.run(() -> peers.all().forEach(peer -> peer.routes().forEach(route -> route.removed(account))));
+    }
+
     /** The remote server has responded on {@code route}, so the soliciting server opens the next route. */
     void confirmed(Route route) {
         openNext(route.requestToSameServer(), peers.of(route), dialer -> dialer.start(0));

@@ -138,6 +138,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         ClusterOptions cluster = broker.options().cluster();
         Routes opened = new Routes(broker.options(), self(), host, this);
         broker.accounts().watch(opened::accountAdded);
+        broker.accounts().watchRemovals(opened::accountRemoved);
         ServerLog log = host.log();
         log.info("Listening for route connections on "
                 + ClientAddresses.withPort(cluster.host(), opened.address().getPort()));
@@ -162,6 +163,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         GatewayOptions options = broker.options().gateway();
         Gateways opened = new Gateways(broker.options(), self(), host, this);
         broker.accounts().watch(opened::accountAdded);
+        broker.accounts().watchRemovals(opened::accountRemoved);
         host.log().info("Gateway name is " + options.name());
         host.log()
                 .info("Listening for gateways connections on "
