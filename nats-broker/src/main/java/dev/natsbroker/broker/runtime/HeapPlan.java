@@ -123,6 +123,11 @@ public enum HeapPlan {
         return ProcessMemory.heapMax() / 16;
     }
 
+    /** Within the budget: the receipts of all consumers' dead letters. */
+    public static long receipts() {
+        return ProcessMemory.heapMax() / 3;
+    }
+
     /** Within {@link #SEGMENT_INDEXES}: those of one stream. They stay until a checkpoint, so it also bounds the log between two. */
     public static long indexesOfOneStream() {
         return SEGMENT_INDEXES.limit() / 2;

@@ -28,6 +28,7 @@ import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.partition.PartitionHost;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.runtime.HeapPlan;
 import dev.natsbroker.broker.vitals.DiskProbe;
 import dev.natsbroker.broker.vitals.DiskVitals;
 import java.io.IOException;
@@ -114,7 +115,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 setup,
                 stores,
                 storageWatch,
-                lanes.stream().map(lane -> new JournalRestart(parts, lane)).toList());
+                lanes.stream().map(lane -> new JournalRestart(parts, lane)).toList(),
+                accounts.values(),
+                new ReceiptMemory(stores.heapBudget(), HeapPlan.receipts(), setup.log()));
         this.activation = new StreamActivation(setup, stores);
     }
 

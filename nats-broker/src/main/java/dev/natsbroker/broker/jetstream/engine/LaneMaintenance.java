@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.runtime.ClockWatch;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +12,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Maintains all streams of a lane: periodically while the server runs, and at shutdown. Thread-safe; the work runs on the lane. */
 record LaneMaintenance(
-        JetStreamSetup setup, LaneStores stores, StorageWatch storageWatch, List<JournalRestart> restarts) {
+        JetStreamSetup setup,
+        LaneStores stores,
+        StorageWatch storageWatch,
+        List<JournalRestart> restarts,
+        Collection<JetStreamAccount> accounts,
+        ReceiptMemory receipts) {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -32,6 +39,17 @@ record LaneMaintenance(
             }
         });
         stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), setup.log()));
+        reviewReceipts(lane);
+    }
+
+    private void reviewReceipts(LaneResources lane) {
+        List<ReceiptMemory.Holder> holders = new ArrayList<>();
+        stores.forEachConsumerOn(lane, accounts, (state, store) -> {
+            if (state.receiptCount() > 0) {
+                holders.add(new ReceiptMemory.Holder(state, store));
+            }
+        });
+        receipts.review(lane.number(), holders);
     }
 
     /** Notifies the streams when the wall clock has jumped, and the operator when the disk is full. Looks after the journal. */

@@ -20,6 +20,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -70,7 +72,7 @@ final class LaneStores implements StreamStores {
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
-    /** The copies of streams in local journals. A stream of a standalone server has none before it is first stopped. */
+    /** The copies of streams. A stream of a standalone server has none before it is first stopped. */
     private final Map<StreamStorage, StreamReplica> copies = new ConcurrentHashMap<>();
 
     private volatile Supplier<ProducerSupport> producerSupport = () -> ProducerSupport.COMPLETE;
@@ -288,7 +290,7 @@ final class LaneStores implements StreamStores {
     void holds(StreamStorage storage, @Nullable StreamReplica copy) {
         if (copy == null) {
             copies.remove(storage);
-        } else if (storage instanceof FileStorage && !storage.isReplicated()) {
+        } else {
             copies.put(storage, copy);
         }
     }
@@ -335,6 +337,29 @@ final class LaneStores implements StreamStores {
             throw new IllegalStateException("stream " + storage.store().name() + " is being created or deleted");
         }
         return StreamReplica.ofRunning(this, entry, consumers);
+    }
+
+    /** Visits the consumers on {@code lane}, whether their streams run here or not. Called on that lane. */
+    void forEachConsumerOn(
+            LaneResources lane,
+            Collection<JetStreamAccount> accounts,
+            BiConsumer<ConsumerState, ConsumerStore> visitor) {
+        for (JetStreamAccount account : accounts) {
+            for (StreamEntry entry : account.snapshot()) {
+                StreamConsumers running = entry.consumers();
+                StreamStorage storage = running == null ? null : placed.get(running.stream());
+                if (running != null && storage != null && storage.lane() == lane) {
+                    running.all()
+                            .forEach(each -> visitor.accept(
+                                    each.consumer().state(), each.consumer().store()));
+                }
+            }
+        }
+        copies.forEach((storage, copy) -> {
+            if (storage.lane() == lane) {
+                copy.forEachStoppedConsumer(visitor);
+            }
+        });
     }
 
     /** The streams on {@code lane}. */

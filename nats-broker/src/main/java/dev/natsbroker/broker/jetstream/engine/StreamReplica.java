@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -316,6 +317,16 @@ public final class StreamReplica {
         List<StoppedConsumer> all = new ArrayList<>(storage.consumers());
         all.addAll(unstored);
         return all;
+    }
+
+    /** Visits the consumers of a stream that does not run, without parsing their definitions. */
+    void forEachStoppedConsumer(BiConsumer<ConsumerState, ConsumerStore> visitor) {
+        if (running == null && !isSuspended) {
+            if (storage instanceof FileStorage files) {
+                files.store().forEachConsumer((state, store) -> visitor.accept((ConsumerState) state, store));
+            }
+            unstored.forEach(kept -> visitor.accept(kept.state(), kept.store()));
+        }
     }
 
     /** Replaces the configuration of a stream that does not run. */

@@ -132,6 +132,11 @@ public final class ConsumerState implements DurableState {
         return deadLetters == null ? DeadLetterState.Receipt.NONE : deadLetters.receiptOf(digest);
     }
 
+    /** The number of dead letters that it recognizes. */
+    public int receiptCount() {
+        return deadLetters == null ? 0 : deadLetters.receiptCount();
+    }
+
     /** Its own copy of a pending message, or null. */
     public @Nullable KeptMessage kept(long sequence) {
         return deadLetters == null ? null : deadLetters.kept(sequence);

@@ -14,6 +14,9 @@ public interface ConsumerStore {
     /** Deletes the consumer's persistent state. */
     void delete();
 
+    /** Has the next checkpoint write the state again, although no effect was logged. */
+    default void rewrite() {}
+
     /** Whether the store has failed, so that nothing can be logged until the server restarts. */
     default boolean hasFailed() {
         return false;

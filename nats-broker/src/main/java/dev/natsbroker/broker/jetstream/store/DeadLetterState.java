@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.store;
 
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -36,16 +35,10 @@ public final class DeadLetterState {
     /** Bounds the memory and the snapshot. A single message may be larger. */
     private static final int KEPT_BYTES_MAX = 8 << 20;
 
-    /** Bounds the size of a snapshot. Older dead letters cannot be verified. */
-    private static final int RECEIPTS_MAX = 100_000;
-
     private final PendingMessages pending;
     private final ConsumerEffects effects;
     private final Map<Long, Failure> failures = new TreeMap<>();
-
-    /** The digests of the stored dead letters, oldest first, and whether each is settled. */
-    private final Map<UUID, Boolean> receipts = new LinkedHashMap<>();
-
+    private final Receipts receipts = new Receipts();
     private final Map<Long, KeptMessage> kept = new TreeMap<>();
     private final Set<UUID> redriven = new HashSet<>();
     private long keptBytes;
@@ -78,11 +71,16 @@ public final class DeadLetterState {
     }
 
     Receipt receiptOf(UUID digest) {
-        if (redriven.contains(digest)) {
-            return Receipt.REDRIVEN;
-        }
-        Boolean isSettled = receipts.get(digest);
-        return isSettled == null ? Receipt.NONE : isSettled ? Receipt.SETTLED : Receipt.WRITTEN;
+        return redriven.contains(digest) ? Receipt.REDRIVEN : receipts.find(digest);
+    }
+
+    int receiptCount() {
+        return receipts.count();
+    }
+
+    /** Drops all older receipts, for lack of heap. This is not logged, because it concerns only this server's copy. */
+    public void keepNewestReceipts(int count) {
+        receipts.keepNewest(count);
     }
 
     /** The number of pending messages that are redriven ones. */
@@ -155,11 +153,7 @@ public final class DeadLetterState {
     }
 
     void applyReceipt(UUID digest, boolean isSettled) {
-        receipts.remove(digest); // it becomes the newest
         receipts.put(digest, isSettled);
-        if (receipts.size() > RECEIPTS_MAX) {
-            receipts.remove(receipts.keySet().iterator().next());
-        }
     }
 
     void applyExcluded(long sequence, long delivered) {
@@ -171,7 +165,7 @@ public final class DeadLetterState {
     /** Writes the records that rebuild this state. */
     void writeTo(ConsumerEffects records, long delivered) {
         failures.forEach(records::dead);
-        receipts.forEach(records::receipt);
+        receipts.writeTo(records);
         excluded.tailSet(delivered).forEach(sequence -> records.record(ConsumerEffects.EXCLUDED, sequence));
         kept.values().forEach(records::kept);
     }

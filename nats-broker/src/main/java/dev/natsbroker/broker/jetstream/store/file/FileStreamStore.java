@@ -42,6 +42,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -411,6 +412,11 @@ public final class FileStreamStore implements StreamStore {
     /** The consumers that were found when the stream was opened and replayed. */
     public List<RecoveredConsumer> recoveredConsumers() {
         return metadata.consumers().recovered();
+    }
+
+    /** Visits the state of each stored consumer, with its store. */
+    public void forEachConsumer(BiConsumer<DurableState, ConsumerStore> visitor) {
+        metadata.consumers().forEachState(visitor);
     }
 
     /** Detects missing files. */

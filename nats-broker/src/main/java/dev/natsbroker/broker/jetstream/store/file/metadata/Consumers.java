@@ -21,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,13 @@ public final class Consumers {
                 ensureChangeable();
                 changed(this, context.entries().consumerDelete(id));
                 remove(this);
+            }
+        }
+
+        @Override
+        public void rewrite() {
+            if (!deleted) {
+                changed(this, position);
             }
         }
 
@@ -231,6 +239,11 @@ public final class Consumers {
         return byId.values().stream()
                 .map(entry -> new RecoveredConsumer(entry.name, entry.meta.clone(), entry.state, entry))
                 .toList();
+    }
+
+    /** Visits the state of each consumer, with its store. */
+    public void forEachState(BiConsumer<DurableState, ConsumerStore> visitor) {
+        byId.values().forEach(entry -> visitor.accept(entry.state, entry));
     }
 
     /** Logs the consumers' pending changes: a snapshot must not be ahead of the journal. */
