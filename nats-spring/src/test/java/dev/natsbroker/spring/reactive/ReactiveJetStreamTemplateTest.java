@@ -157,16 +157,16 @@ class ReactiveJetStreamTemplateTest {
     void shouldDeliverAgainOrNever() throws Exception {
         // given
         consumer("again");
-        publish("again", 1);
         template.publish("orders.again", "no JSON").block(LIMIT);
+        publish("again", 1);
 
         // then
         StepVerifier.create(template.consume("ORDERS", "again", Order.class))
-                .assertNext(delivery -> delivery.nak(Duration.ofMillis(1)).block())
                 .assertNext(delivery -> {
                     assertThatThrownBy(delivery::value).isInstanceOf(PayloadConversionException.class);
                     delivery.term().block();
                 })
+                .assertNext(delivery -> delivery.nak(Duration.ofMillis(1)).block())
                 .assertNext(delivery -> {
                     assertThat(delivery.value()).isEqualTo(new Order("again", 1));
                     assertThat(delivery.message().metaData().deliveredCount()).isEqualTo(2);
