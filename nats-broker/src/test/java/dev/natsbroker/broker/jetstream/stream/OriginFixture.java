@@ -15,6 +15,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -32,6 +33,7 @@ public final class OriginFixture implements AutoCloseable {
     private Stream stream;
     private boolean full;
     private long baseNanos = 1_000;
+    private String time = "";
     private String deliver = "";
     private String consumer = "";
 
@@ -126,7 +128,7 @@ public final class OriginFixture implements AutoCloseable {
                         + consumer
                         + "\",\"config\":{\"deliver_subject\":\"" + deliver
                         + "\",\"ack_policy\":\"none\",\"deliver_policy\":\"all\"},\"delivered\":{\"consumer_seq\":0,\"stream_seq\":"
-                        + delivered + "},\"num_pending\":" + pending + "}");
+                        + delivered + "},\"num_pending\":" + pending + time + "}");
     }
 
     public void reject(Received request, int code, int errCode, String description) {
@@ -149,8 +151,18 @@ public final class OriginFixture implements AutoCloseable {
         baseNanos += 1_000_000;
     }
 
+    /** Makes the origin state this time in its responses. A message's timestamp is 1,000 more than its sequence. */
+    public void stateTime(long epochNanos) {
+        time = ",\"ts\":\"" + Instant.ofEpochSecond(0, epochNanos) + '"';
+    }
+
     public void heartbeat(String... headers) {
         lane.deliver(deliver, deliver, null, "NATS/1.0 100 Idle Heartbeat\r\n" + lines(headers) + "\r\n", "");
+    }
+
+    /** Sends a notice of ended delays, before any delivery. */
+    public void notice(int number) {
+        lane.deliver(deliver, deliver, null, "NATS/1.0 100 Delays Ended " + number + " 0\r\n\r\n", "");
     }
 
     /** Asks whether it may go on; returns the headers of the answer. */

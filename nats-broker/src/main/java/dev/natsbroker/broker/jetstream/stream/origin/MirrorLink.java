@@ -134,7 +134,7 @@ final class MirrorLink extends OriginLink {
         isAhead = store.lastTimeNanos() != 0
                 && created.lastSequence() >= 0
                 && created.lastSequence() < store.lastSequence();
-        if (origin.identified(created.identity()) || isAhead || origin.hasDiverged()) {
+        if (origin.identified(created) || isAhead || origin.hasDiverged()) {
             originChanged();
         }
         if (origin.hasDiverged()) {

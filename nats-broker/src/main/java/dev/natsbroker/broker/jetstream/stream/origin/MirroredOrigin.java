@@ -30,6 +30,9 @@ final class MirroredOrigin {
     private boolean hasDiverged;
     private boolean hasChanged;
 
+    /** Whether the origin was replaced with its clock behind the latest copy, so that a timestamp proves nothing until the next copy. */
+    private boolean isClockBehind;
+
     /** Where the origin's clock was last set back, and the latest timestamp before that. */
     private long setBackSequence;
 
@@ -67,12 +70,14 @@ final class MirroredOrigin {
     }
 
     /** The origin has stated its identity, which older servers leave empty. Returns whether that replaces another one. */
-    boolean identified(String stated) {
+    boolean identified(OriginConsumer created) {
+        String stated = created.identity();
         if (!stated.matches(IDENTITY) || stated.equals(identity)) {
             return false;
         }
         boolean replaces = !identity.isEmpty();
         hasDiverged &= !replaces;
+        isClockBehind = replaces && created.answer().isNotAfter(latestNanos());
         identity = stated;
         save();
         return replaces;
@@ -85,6 +90,7 @@ final class MirroredOrigin {
 
     /** Called before a copy is stored. */
     void copying(long sequence, long timeNanos) {
+        isClockBehind = false;
         if (timeNanos < store.lastTimeNanos()) {
             setBackSequence = sequence;
             setBackFromNanos = Math.max(setBackFromNanos, store.lastTimeNanos());
@@ -96,7 +102,7 @@ final class MirroredOrigin {
     boolean matches(Message message, long sequence, long timeNanos) {
         if (!isRead(sequence)) {
             long latest = Math.max(store.lastTimeNanos(), sequence < setBackSequence ? setBackFromNanos : 0);
-            return latest == 0 ? !hasChanged : timeNanos <= latest;
+            return latest == 0 ? !hasChanged : timeNanos <= latest && !isClockBehind;
         }
         return copy.timeNanos() == timeNanos && (!hasChanged || hasPayloadOf(message));
     }

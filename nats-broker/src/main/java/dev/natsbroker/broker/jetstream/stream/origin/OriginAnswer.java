@@ -6,6 +6,7 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.json.Unsigned;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The relevant fields of an origin's response to a mirror's or source's consumer request. */
@@ -14,7 +15,8 @@ record OriginAnswer(
         @JsonName("name") String consumer,
         Config config,
         Delivered delivered,
-        @Unsigned long numPending) {
+        @Unsigned long numPending,
+        @JsonName("ts") @Nullable Instant time) {
 
     record Config(String deliverSubject, String ackPolicy, boolean direct, boolean sourcing) {}
 
@@ -48,6 +50,11 @@ record OriginAnswer(
     /** Whether it names a consumer. */
     boolean isComplete() {
         return !consumer.isEmpty();
+    }
+
+    /** Whether the origin's clock has not passed this timestamp. Older servers do not state their time. */
+    boolean isNotAfter(long nanos) {
+        return time != null && !time.isAfter(Instant.ofEpochSecond(0, nanos));
     }
 
     String deliverSubject() {

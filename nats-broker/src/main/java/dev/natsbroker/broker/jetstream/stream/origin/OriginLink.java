@@ -46,6 +46,7 @@ abstract class OriginLink implements OriginHandshake.Listener {
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final byte[] NO_CONSUMER = {};
+    private static final EndedDelays NO_NOTICE = new EndedDelays(0, 0, List.of());
 
     final StreamContext context;
     final StreamCommit commit;
@@ -81,7 +82,7 @@ abstract class OriginLink implements OriginHandshake.Listener {
     private final OriginStatus status = new OriginStatus();
     private final FlowControlStall stall = new FlowControlStall();
     private byte[] consumer = NO_CONSUMER;
-    private long noticeNumber;
+    private EndedDelays lastNotice = NO_NOTICE;
     private long lag;
     private long heardNanos;
     private boolean heard;
@@ -140,6 +141,11 @@ abstract class OriginLink implements OriginHandshake.Listener {
 
     /** Called when the origin has another identity, or fewer messages than the stream has had. */
     abstract void originChanged();
+
+    /** Returns true if the position does not apply to this origin and was discarded, so that the link needs another consumer. */
+    boolean startsOver(OriginConsumer created) {
+        return false;
+    }
 
     /** Schedules a connection attempt, rate-limited, with backoff and jitter. */
     final void connectSoon() {
@@ -218,6 +224,8 @@ abstract class OriginLink implements OriginHandshake.Listener {
             failed(setupFailed("invalid consumer create response"));
         } else if (durable != null && !answer.acknowledgesByFlow()) {
             failed(requiresFlowControl());
+        } else if (startsOver(created)) {
+            retry();
         } else {
             follow(created, durable == null ? answer.deliverSubject() : durable.deliverSubject());
         }
@@ -241,7 +249,7 @@ abstract class OriginLink implements OriginHandshake.Listener {
         isReplaced = false;
         fails = 0;
         consumer = answer.consumer().getBytes(StandardCharsets.UTF_8);
-        noticeNumber = 0;
+        lastNotice = NO_NOTICE;
         deliverySequence = 0;
         receivedSequence = answer.deliveredSequence();
         acknowledges = answer.acknowledgesByFlow();
@@ -381,9 +389,12 @@ abstract class OriginLink implements OriginHandshake.Listener {
 
     /** After a lost notice or delivery, the next connection reports all ranges again. */
     private void noticed(EndedDelays notice) {
+        if (notice.equals(lastNotice)) {
+            return; // the same notice, by a second import or connection
+        }
         if (notice.lastDelivery() == deliverySequence
-                && (notice.number() == 1 || notice.number() == noticeNumber + 1)) {
-            noticeNumber = notice.number();
+                && (notice.number() == 1 || notice.number() == lastNotice.number() + 1)) {
+            lastNotice = notice;
             delaysEnded(notice.ranges());
         } else {
             retry();

@@ -157,12 +157,28 @@ final class SourceLink extends OriginLink {
         }
     }
 
+    /** The new messages of a replaced origin whose clock is behind the position would look like copied ones. */
+    @Override
+    boolean startsOver(OriginConsumer created) {
+        if (!hasTimestamp() || !isOther(created) || !created.answer().isNotAfter(copied.latestNanos())) {
+            return false;
+        }
+        copied = new CopyPosition();
+        originChanged();
+        identity = created.identity();
+        return true;
+    }
+
+    private boolean isOther(OriginConsumer created) {
+        return !created.identity().isEmpty() && !identity.isEmpty() && !identity.equals(created.identity());
+    }
+
     @Override
     @Nullable
     ApiError connected(OriginConsumer created) {
         OriginAnswer answer = created.answer();
         String now = created.identity();
-        boolean isOther = !now.isEmpty() && !identity.isEmpty() && !identity.equals(now);
+        boolean isOther = isOther(created);
         if (isOther) {
             originChanged();
         }

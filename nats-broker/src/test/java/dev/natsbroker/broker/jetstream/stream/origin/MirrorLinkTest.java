@@ -389,6 +389,35 @@ class MirrorLinkTest {
     }
 
     @Test
+    void shouldIgnoreANoticeThatArrivesTwiceAndReconnectAfterALostOne() {
+        fixture.accept(fixture.request(), 0, "");
+        for (int number : new int[] {1, 1, 2, 2, 3}) {
+            fixture.notice(number);
+        }
+        fixture.lane().advance(Duration.ofSeconds(3));
+        assertThat(fixture.requests()).isEmpty();
+
+        fixture.notice(5);
+
+        assertThat(fixture.request().subject()).isEqualTo("$JS.API.CONSUMER.CREATE.O");
+    }
+
+    @Test
+    void shouldStopIfOnlyTheClockOfARecreatedOriginMakesItsMessagesLookCopied() {
+        fixture.accept(fixture.request(), 0, "old");
+        fixture.deliver(7, 1, 0, "o.a", "x");
+        fixture.lane().run(() -> fixture.stream().store().remove(7, false));
+        fixture.restart();
+        fixture.stateTime(1_007);
+        fixture.accept(fixture.request(), 0, 1, "new");
+
+        fixture.deliver(1, 1, 0, "o.a", "other");
+
+        assertThat(fixture.lane().ask(() -> String.valueOf(fixture.stream().mirrorInfo())))
+                .contains("now has others than the mirror");
+    }
+
+    @Test
     void shouldFollowAnOriginThatWasRestored() {
         replaceOriginAfterTwoMessages();
 

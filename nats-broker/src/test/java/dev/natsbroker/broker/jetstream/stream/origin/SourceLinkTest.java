@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SourceLinkTest {
     private OriginFixture fixture = new OriginFixture(builder -> builder.sources(List.of(StreamSource.of("O"))));
@@ -157,6 +158,49 @@ class SourceLinkTest {
 
         assertThat(request.payload()).contains("\"deliver_policy\":\"all\"");
         assertThat(fixture.stored(2)).contains("O 1 > > o.a new  |first|");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCopyAllOfAnOriginThatWasRecreatedWithItsClockBehind(boolean restarts) {
+        fixture.accept(fixture.request(), 0, "old");
+        fixture.deliver(7, 1, 0, "o.a", "x");
+        fixture.restart();
+        fixture.stateTime(1_007);
+        fixture.reject(fixture.request(), 400, 10225, "consumer's stream identity does not match: new");
+        fixture.accept(fixture.request(Duration.ofMillis(2_200)), 0, 2, "new");
+        fixture.accept(fixture.request(Duration.ZERO), 6, 0, "new");
+        fixture.accept(fixture.request(Duration.ZERO), 2, 0, "new");
+        if (restarts) {
+            fixture.restart();
+        }
+
+        Received request = fixture.request(Duration.ofMillis(2_200));
+        fixture.accept(request, 0, 2, "new");
+        fixture.deliver(1, 1, 1, "o.a", "first");
+        fixture.deliver(2, 2, 0, "o.a", "second");
+        fixture.restart();
+
+        assertThat(request.payload()).contains("\"deliver_policy\":\"all\"");
+        assertThat(fixture.stored(2)).contains("O 1 > > o.a new  |first|");
+        assertThat(fixture.request().payload()).contains("\"opt_start_seq\":2");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"restored, new, 1008", "only the clock was set back, old, 1"})
+    void shouldKeepItsPositionUnlessTheOriginIsNewAndItsClockBehind(String history, String identity, long time) {
+        fixture.accept(fixture.request(), 0, "old");
+        fixture.deliver(1, 1, 1, "o.a", "x");
+        fixture.deliver(7, 2, 0, "o.a", "y");
+        fixture.restart();
+        fixture.stateTime(time);
+
+        fixture.accept(fixture.request(), 0, 3, identity);
+        fixture.deliver(1, 1, 2, "o.a", "x");
+        fixture.deliver(7, 2, 1, "o.a", "y");
+        fixture.deliver(8, 3, 0, "o.a", "z");
+
+        assertThat(fixture.stored(3)).contains("|z|");
     }
 
     @Test
