@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces a stream's limits by removing old messages after each stored message, and when limits are lowered. Many messages are removed in
@@ -34,6 +35,10 @@ final class LimitEnforcement {
     private final WritableStore store;
     private final StreamListeners listeners;
     private final UsageReport usage;
+
+    /** Null until a mirror reaches a limit. */
+    private @Nullable WaitingCopies waitingCopies;
+
     private CompletableFuture<Void> enforced = CompletableFuture.completedFuture(null);
 
     LimitEnforcement(StreamContext context, StreamListeners listeners, UsageReport usage) {
@@ -45,6 +50,9 @@ final class LimitEnforcement {
 
     /** Enforces the per-subject limit, then the stream's limits, after a message was stored. */
     void stored(NewMessage message) {
+        if (waitingCopies != null) {
+            waitingCopies.stored(message);
+        }
         boolean isWithinSubjectLimit = replaceInSubject(message);
         enforceAfter(1, isWithinSubjectLimit);
     }
@@ -107,12 +115,24 @@ final class LimitEnforcement {
                 return 0;
             }
             MissCause cause = hasTooMany(config, store) ? MissCause.MAX_MSGS : MissCause.MAX_BYTES;
-            if (!listeners.removeMessage(context, store.firstSequence(), false, cause)) {
+            if (!listeners.removeMessage(context, nextToRemove(config), false, cause)) {
                 break;
             }
             left -= listeners.removalCost();
         }
         return Math.max(1, left);
+    }
+
+    /** A mirror gives up its waiting delayed messages first: they arrive again when they are due, and the others do not. */
+    private long nextToRemove(StreamConfig config) {
+        if (config.mirror() == null) {
+            return store.firstSequence();
+        }
+        if (waitingCopies == null) {
+            waitingCopies = new WaitingCopies(store);
+        }
+        long waiting = waitingCopies.oldest();
+        return waiting > 0 ? waiting : store.firstSequence();
     }
 
     private static boolean hasTooMany(StreamConfig config, WritableStore store) {

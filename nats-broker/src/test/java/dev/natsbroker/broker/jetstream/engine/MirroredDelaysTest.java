@@ -133,6 +133,40 @@ class MirroredDelaysTest {
                 .payload();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'max_msgs':4", "'max_bytes':400", "'max_msgs':4,'storage':'memory'"})
+    void shouldGiveUpWaitingMessagesFirstAtALimitAndGetThemWhenTheyAreDue(String limit) {
+        api("STREAM.CREATE.S", "{'name':'S','subjects':['s.>'],'allow_msg_schedules':true}");
+        api("STREAM.CREATE.M", "{'name':'M','mirror':{'name':'S'}," + limit + "}");
+        server.insist("s.order", "x");
+        server.insist("s.order", "x");
+        publish("s.due", "20s");
+        for (int i = 0; i < 6; i++) {
+            publish("s.waits", "1h");
+        }
+        server.insist("s.order", "x");
+        settle();
+        assertThat(subjectsOf("M").at("/s.order").asInt()).isEqualTo(3);
+
+        server.run(Duration.ofSeconds(20));
+        settle();
+
+        assertThat(subjectsOf("M").at("/s.due").asInt()).isOne();
+    }
+
+    @Test
+    void shouldRemoveTheOldestAtALimitWhileNothingWaits() {
+        api("STREAM.CREATE.S", "{'name':'S','subjects':['s.>'],'allow_msg_schedules':true}");
+        api("STREAM.CREATE.M", "{'name':'M','mirror':{'name':'S'},'max_msgs':2}");
+        List.of("s.a", "s.b", "s.c").forEach(subject -> server.insist(subject, "x"));
+        settle();
+        publish("s.waits", "1h");
+        server.insist("s.d", "x");
+        settle();
+
+        assertThat(subjectsOf("M")).hasToString("{\"s.c\":1,\"s.d\":1}");
+    }
+
     @Test
     void shouldFilterAndTransformByTheTarget() {
         create("", ",'subject_transforms':[{'src':'s.eu.*','dest':'eu.{{wildcard(1)}}'}]");

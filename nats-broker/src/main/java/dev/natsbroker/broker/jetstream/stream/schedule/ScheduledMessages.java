@@ -147,10 +147,14 @@ public final class ScheduledMessages {
     /** A message was removed. */
     public void removed(long sequence, byte[] subject, int offset, int length, @Nullable MissCause cause) {
         if (cause != null && cause != MissCause.DELETE && DelayedSubjects.contain(subject, offset, length)) {
+            String effect = context.config().mirror() == null
+                    ? ""
+                    : ", and gets it again only if its origin is still available then";
             context.refused(
                     Level.WARN,
                     RefusalCause.MESSAGE_MISSED,
-                    "has removed the delayed message " + sequence + " before it was due: raise its " + cause.label());
+                    "has removed the delayed message " + sequence + " before it was due" + effect + ": raise its "
+                            + cause.label());
         }
         if (table.size() > 0) {
             String key = ScheduleChecks.key(subject, offset, length);
