@@ -40,6 +40,7 @@ final class AckTracker {
     private final Redelivery redelivery;
     private final ConsumerAdvisories advisories;
     private final AckCheck check;
+    private final UnloggedDeliveries unlogged;
     private final DoubleAcks answers;
     private final NextTaker requests;
     private final AckReply reply = new AckReply();
@@ -56,6 +57,7 @@ final class AckTracker {
             Redelivery redelivery,
             ConsumerAdvisories advisories,
             AckCheck check,
+            UnloggedDeliveries unlogged,
             DoubleAcks answers,
             NextTaker requests) {
         this.context = context;
@@ -65,6 +67,7 @@ final class AckTracker {
         this.redelivery = redelivery;
         this.advisories = advisories;
         this.check = check;
+        this.unlogged = unlogged;
         this.answers = answers;
         this.requests = requests;
         configured();
@@ -101,15 +104,20 @@ final class AckTracker {
         if (!reply.read(bytes, message.subjectOffset(), message.subjectLength())) {
             return false;
         }
+        int offset = message.bodyOffset() + message.headersLength();
+        int length = message.bodyLength() - message.headersLength();
+        if (message.hasReply()
+                && unlogged.mayLack(reply.streamSequence)
+                && !context.store.attempt(() -> recordDelivery(message, offset, length))) {
+            return false;
+        }
         AckCheck.Verdict verdict = check.verdictOn(reply, message.hasReply());
         if (verdict == AckCheck.Verdict.FOREIGN || verdict == AckCheck.Verdict.UNREADABLE) {
             return false;
         }
         isOwn = verdict == AckCheck.Verdict.OWN;
-        int offset = message.bodyOffset() + message.headersLength();
-        int length = message.bodyLength() - message.headersLength();
         boolean answer = true;
-        if (length == 0 || equals(ACK, bytes, offset, length) || equals(OK, bytes, offset, length)) {
+        if (isPlain(bytes, offset, length)) {
             answer = acknowledge(reply.streamSequence, reply.consumerSequence, true);
         } else if (BulkAck.isOne(message)) {
             answer = acknowledgeRanges(bytes, offset + BulkAck.RANGES_AT, length - BulkAck.RANGES_AT);
@@ -132,10 +140,30 @@ final class AckTracker {
         return true;
     }
 
+    private static boolean isPlain(byte[] bytes, int offset, int length) {
+        return length == 0 || equals(ACK, bytes, offset, length) || equals(OK, bytes, offset, length);
+    }
+
+    /** Only for an ack whose sender waits for its confirmation. Any other may be ignored, like one that is lost. */
+    private void recordDelivery(Message message, int offset, int length) {
+        byte[] bytes = message.buffer();
+        if (!unlogged.isProvedBy(reply)) {
+            return;
+        }
+        if (isPlain(bytes, offset, length) || startsWith(TERM, bytes, offset, length)) {
+            unlogged.record(reply.streamSequence, reply.streamSequence, reply);
+        } else if (BulkAck.isOne(message)
+                && ranges.open(bytes, offset + BulkAck.RANGES_AT, length - BulkAck.RANGES_AT) == reply.streamSequence) {
+            while (ranges.next(bytes)) {
+                unlogged.record(ranges.from, ranges.to, reply);
+            }
+        }
+    }
+
     /** Acknowledges a message; returns whether the ack may be confirmed, which it is not for a message that was never delivered. */
     private boolean acknowledge(long sequence, long consumerSequence, boolean hasSucceeded) {
         AckPolicy policy = context.config().ackPolicy();
-        if (sequence >= context.cursor.position() && !context.config().flowControl() || policy == AckPolicy.NONE) {
+        if (sequence >= context.cursor.position() || policy == AckPolicy.NONE) {
             return false;
         }
         context.misses.acknowledged(policy == AckPolicy.EXPLICIT ? sequence : 0, sequence);

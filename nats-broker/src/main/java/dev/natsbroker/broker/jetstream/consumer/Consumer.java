@@ -39,6 +39,7 @@ public final class Consumer implements StreamListener {
     private final PushDelivery push;
     private final Redelivery redelivery;
     private final DoubleAcks answers;
+    private final UnloggedDeliveries unlogged;
     private final AckTracker acks;
     private final Delivery delivery;
     private final Inactivity inactivity;
@@ -89,6 +90,7 @@ public final class Consumer implements StreamListener {
         this.push = new PushDelivery(context, statuses, flowControl, this::pausedSourceLag, schedule);
         this.redelivery = new Redelivery(context, extensions, advisories, schedule);
         this.answers = new DoubleAcks(context);
+        this.unlogged = new UnloggedDeliveries(context, extensions, pendingCount, redelivery);
         AckCheck check = new AckCheck(context);
         DeniedMessages denied = new DeniedMessages(context, extensions, requests, push, schedule);
         this.inbound = new ConsumerInbound(
@@ -99,7 +101,7 @@ public final class Consumer implements StreamListener {
                 flowControl,
                 denied,
                 schedule,
-                next -> new AckTracker(context, extensions, redelivery, advisories, check, answers, next));
+                next -> new AckTracker(context, extensions, redelivery, advisories, check, unlogged, answers, next));
         this.acks = inbound.acks();
         this.delivery = new Delivery(
                 context,
@@ -160,6 +162,7 @@ public final class Consumer implements StreamListener {
     public void resume() {
         redelivery.goneBefore(context.store.firstSequence());
         new StartPosition(context).resume();
+        unlogged.resumed();
         state.log(consumerStore);
         start();
     }
@@ -521,6 +524,7 @@ public final class Consumer implements StreamListener {
         state.start(from, 0);
         context.withheldLimit.forgetSent();
         redelivery.reset();
+        unlogged.reset();
         push.reset();
         extensions.configured();
         pendingCount.recount();

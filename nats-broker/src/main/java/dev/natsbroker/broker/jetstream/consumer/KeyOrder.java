@@ -210,7 +210,8 @@ final class KeyOrder {
         return known == null || known.active < limit;
     }
 
-    private void lookAt(StoredMessage message) {
+    /** {@link #delivered} and {@link #defer} then refer to this message. */
+    void lookAt(StoredMessage message) {
         limit = 0;
         known = null;
         for (KeyRule rule : rules) {
