@@ -27,6 +27,19 @@ public final class StoreProblems {
         return cause instanceof FileSystemException failure ? explain(failure, root) : cause;
     }
 
+    /** Containers often run under a user id without a name, for which the JDK has a question mark. */
+    private static String userName() {
+        String name = System.getProperty("user.name", "?");
+        if (!name.equals("?")) {
+            return name;
+        }
+        try {
+            return "with the id " + Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        } catch (IOException | UnsupportedOperationException e) {
+            return "who runs the server";
+        }
+    }
+
     private static IOException explain(FileSystemException cause, Path root) {
         String file = cause.getFile() == null ? root.toString() : cause.getFile();
         String reason = String.valueOf(cause.getReason());
@@ -44,8 +57,7 @@ public final class StoreProblems {
             return problem(
                     root,
                     "no permission to use " + file,
-                    "let the user " + System.getProperty("user.name")
-                            + " read and write there, or choose another store_dir",
+                    "let the user " + userName() + " read and write there, or choose another store_dir",
                     cause);
         }
         if (reason.contains("Read-only file system")) {

@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +156,18 @@ class StoreProblemsTest {
                 folder,
                 "no permission to use " + denied,
                 "let the user " + System.getProperty("user.name") + " read and write there");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldGiveTheIdOfAUserWithoutAName() throws IOException {
+        String name = System.setProperty("user.name", "?");
+        try {
+            assertThat(StoreProblems.explain(new AccessDeniedException("file"), folder))
+                    .hasMessageContaining("let the user with the id " + Files.getAttribute(folder, "unix:uid"));
+        } finally {
+            System.setProperty("user.name", name);
+        }
     }
 
     @Test
