@@ -12,7 +12,7 @@ import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 
 /** Writes messages to a NATS client. Called on the publishers' threads. */
-final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCounter {
+final class ClientDelivery implements ClientSink, PackSink {
 
     private final ClientConnection connection;
     private final ClientSession session;
@@ -42,7 +42,7 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
         if (!link.hasSpace(target, batch)) {
             return false;
         }
-        long number = count(subscription, target, batch);
+        long number = subscription.countDelivery(batch == link.loop().batch());
         if (number < 0) {
             return false;
         }
@@ -62,27 +62,6 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
             link.loop().run(() -> session.subscriptionDone(subscription));
         }
         return true;
-    }
-
-    /** Returns the delivery's number if the subscription has a limit, -1 beyond that limit, and otherwise a number that no limit has. */
-    private long count(Subscription subscription, Staging target, DeliveryBatch batch) {
-        if (batch == link.loop().batch()) {
-            return subscription.countDelivery(true);
-        }
-        // A member that sets a limit meanwhile would discard its surplus, which no other member of the group gets.
-        if (subscription.deliveredMax() == 0 && subscription.queue() == null) {
-            target.countLater(subscription, this);
-            return Long.MAX_VALUE;
-        }
-        target.countNow();
-        return subscription.countDelivery(false);
-    }
-
-    @Override
-    public void countDeliveries(Subscription subscription, int count) {
-        if (subscription.countAccepted(count)) {
-            link.loop().run(() -> session.subscriptionDone(subscription));
-        }
     }
 
     /** Only this server knows the user. */
@@ -120,7 +99,9 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
         }
         target.countAs(message, count, bodyBytes);
         subscription.noteReplyOf(message);
-        countDeliveries(subscription, count);
+        if (subscription.countAccepted(count)) {
+            link.loop().run(() -> session.subscriptionDone(subscription));
+        }
     }
 
     @Override

@@ -127,7 +127,6 @@ public final class OutboundLink implements BatchedOutput {
         if (batch != loop.batch()) {
             Staging ofThread = remote.at(batch.index());
             loop.publishingThreads().crossLoop(batch.index()).add(this, ofThread, batch.gate());
-            ofThread.countNow();
             return;
         }
         enqueueAnnouncements();

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.Subscription;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +10,6 @@ import org.jspecify.annotations.Nullable;
  * thread that fills it.
  */
 public final class Staging {
-    /** Adds the deliveries of a batch to a subscription's count. Called on the thread that has staged them. */
-    public interface DeliveryCounter {
-        void countDeliveries(Subscription subscription, int count);
-    }
-
     private final IntFunction<Chunk> chunkOfCapacity;
     private @Nullable Chunk first;
     private @Nullable Chunk last;
@@ -24,10 +18,6 @@ public final class Staging {
     private long bytes;
     private long messages;
     private long messageBytes;
-
-    private @Nullable DeliveryCounter counter;
-    private @Nullable Subscription uncountedOf;
-    private int uncounted;
 
     /** Whether the last batch has filled more than a medium chunk. The next probably does too, and needs no small one first. */
     private boolean wasLarge;
@@ -93,30 +83,6 @@ public final class Staging {
     public void countAs(Message message, int count, int bodyBytes) {
         messages += count - 1;
         messageBytes += bodyBytes - message.bodyLength();
-    }
-
-    /**
-     * Notes a delivery that is counted at the flush, or before one for another subscription. An atomic count for each message would make the
-     * processor wait until the previous message has reached its cache.
-     */
-    public void countLater(Subscription subscription, DeliveryCounter by) {
-        if (subscription != uncountedOf) {
-            countNow();
-            uncountedOf = subscription;
-            counter = by;
-        }
-        uncounted++;
-    }
-
-    /** Counts what {@link #countLater} has noted. */
-    public void countNow() {
-        Subscription subscription = uncountedOf;
-        int count = uncounted;
-        if (subscription != null && counter != null) {
-            uncountedOf = null;
-            uncounted = 0;
-            counter.countDeliveries(subscription, count);
-        }
     }
 
     /** Puts the tail of {@code message} into its {@code chunk}. */

@@ -154,11 +154,11 @@ public final class Subscription {
      * @return a positive number, which is the ordinal of this delivery if there is a limit; -1 if the limit was already reached
      */
     public long countDelivery(boolean byOwner) {
-        long max = deliveredMax;
-        if (byOwner && max == 0) {
+        if (byOwner && deliveredMax == 0) {
             return ++deliveredByOwner;
         }
         long number = (long) DELIVERED.getAndAdd(this, 1L) + 1;
+        long max = deliveredMax; // read last: whoever sets a limit later sees this delivery
         if (max > 0 && number > max) {
             DELIVERED.getAndAdd(this, -1L);
             return -1;

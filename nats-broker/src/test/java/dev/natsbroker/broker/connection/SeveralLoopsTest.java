@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.ManualClock;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,6 +156,33 @@ class SeveralLoopsTest {
         publishFromAllLoops("many", 300, 3);
 
         assertThat(countUntilPong(subscriber)).isEqualTo(100);
+    }
+
+    @Test
+    void shouldCountWhatAnotherLoopHasNotFlushedWhenTheLimitIsSet() {
+        RawClient subscriber = connect();
+        RawClient suspended = connect();
+        RawClient other = connect();
+        subscriber.send("SUB many 1\r\n").expectSilenceUntilPong();
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        byte[] subject = "suspend".getBytes(StandardCharsets.US_ASCII);
+        MessageSink sink = (message, subscription, batch) -> reached.complete(null) && resumed.join() == null;
+        broker.view().accounts().defaultAccount().interest().add(new Subscription(sink, subject, null, subject));
+        String message = "PUB many 1\r\nx\r\n";
+
+        try {
+            suspended.send(message.repeat(3) + "PUB suspend 0\r\n\r\n");
+            reached.join();
+            // A PONG would wait for the suspended loop.
+            subscriber.send("UNSUB 1 5\r\nSUB own 2\r\nPUB own 0\r\n\r\n").expect("MSG own 2 0\r\n\r\n");
+            other.send(message.repeat(5)).expectSilenceUntilPong();
+        } finally {
+            resumed.complete(null);
+        }
+        suspended.expectSilenceUntilPong();
+
+        assertThat(countUntilPong(subscriber)).isEqualTo(5);
     }
 
     @Test
