@@ -2,8 +2,10 @@ package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -98,6 +100,13 @@ public final class Accounts {
     /** All accounts, in no particular order. */
     public Collection<Account> all() {
         return byName.values();
+    }
+
+    /** {@code others}, followed by the names of all further accounts. */
+    public Set<String> namesWith(Collection<String> others) {
+        Set<String> names = new LinkedHashSet<>(others);
+        names.addAll(byName.keySet());
+        return names;
     }
 
     /** The broker's budget, which all accounts share. */

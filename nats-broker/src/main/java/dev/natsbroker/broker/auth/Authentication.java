@@ -40,7 +40,10 @@ public final class Authentication {
     private final Timers timers;
     private final BrokerClock clock;
     private volatile @Nullable UserIdentity identity;
-    private @Nullable ConnectionAdmission lastAsked;
+    /** The {@linkplain ConnectionAdmission#version version} of the admission. */
+    private @Nullable Object lastAsked;
+
+    private @Nullable Runnable unregister;
     /** The only result that counts; a later request, or closing the connection, invalidates earlier ones. */
     private @Nullable CompletableFuture<AuthResult> awaited;
 
@@ -81,7 +84,7 @@ public final class Authentication {
     public void logIn() {
         isLoggingIn = true;
         ConnectionAdmission admission = inForce.get();
-        lastAsked = admission;
+        lastAsked = admission.version();
         attempt = new LoginAttempt();
         await(admission.admit(peer.credentials(), attempt));
     }
@@ -101,14 +104,17 @@ public final class Authentication {
     /** Reauthenticates after the rules may have changed. An authentication in progress is checked against the new rules when it completes. */
     public void refresh() {
         UserIdentity known = identity;
-        if (known != null && !isLoggingIn && !hasEnded && lastAsked != inForce.get()) {
+        if (known != null
+                && !isLoggingIn
+                && !hasEnded
+                && lastAsked != inForce.get().version()) {
             askAgain(known);
         }
     }
 
     private void askAgain(UserIdentity known) {
         ConnectionAdmission admission = inForce.get();
-        lastAsked = admission;
+        lastAsked = admission.version();
         await(admission.readmit(peer.credentials(), known));
     }
 
@@ -140,7 +146,10 @@ public final class Authentication {
             return;
         }
         UserIdentity user = ((AuthResult.Accepted) result).identity();
-        if (lastAsked != inForce.get()) {
+        // Before the comparison: a concurrent change of an account either finds this peer, or is noticed here.
+        unregister();
+        unregister = inForce.get().register(peer, user);
+        if (lastAsked != inForce.get().version()) {
             askAgain(user); // the result is based on outdated rules
             return;
         }
@@ -151,6 +160,13 @@ public final class Authentication {
             peer.admitted(user);
         } else {
             peer.readmitted(user);
+        }
+    }
+
+    private void unregister() {
+        if (unregister != null) {
+            unregister.run();
+            unregister = null;
         }
     }
 
@@ -179,6 +195,7 @@ public final class Authentication {
     /** Called when the connection has closed; late results are discarded. */
     public void end() {
         hasEnded = true;
+        unregister();
         isLoggingIn = false;
         awaited = null;
         timers.cancel(expiry);

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.message.UserGrant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public interface Authenticator {
 
     /** Reauthenticates a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */
     CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known);
+
+    /** The accounts whose JWTs {@link #reauthenticate} looks at for this user. */
+    default List<String> accountsOf(UserIdentity user) {
+        return List.of();
+    }
 
     /** Whether a user that was admitted to the account at that time is known to be removed or revoked. Only a callout knows that of its users. */
     default boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {

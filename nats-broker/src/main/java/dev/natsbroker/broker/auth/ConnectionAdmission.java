@@ -4,7 +4,9 @@ import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.message.UserGrant;
+import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,8 @@ public final class ConnectionAdmission {
     private final boolean consoleRequiresSecret;
     private final TrustedProxies proxies;
     private final LoginChecks checks;
+    private final AdmittedPeers peers;
+    private final Object version = new Object();
 
     /**
      * Creates the admission for all ports.
@@ -37,12 +41,48 @@ public final class ConnectionAdmission {
             BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, LoginChecks checks) {
         this.proxies = new TrustedProxies(options.listen().trustedProxies());
         this.checks = checks;
+        this.peers = new AdmittedPeers();
         PortPolicies policies = new PortPolicies(options);
         for (PortPolicy policy : policies.all()) {
             ports.put(policy.type(), newPort(policy, delegation));
         }
         this.console = options.console().enabled() ? newPort(policies.ofConsole(), delegation) : null;
         this.consoleRequiresSecret = console != null && policies.requiresSecret(console.policy());
+    }
+
+    private ConnectionAdmission(
+            ConnectionAdmission before, Function<ConfiguredAuthenticator, Authenticator> delegation) {
+        this.proxies = before.proxies;
+        this.checks = before.checks;
+        this.peers = before.peers;
+        before.ports.forEach((type, port) -> ports.put(type, newPort(port.policy(), delegation)));
+        this.console = before.console == null ? null : newPort(before.console.policy(), delegation);
+        this.consoleRequiresSecret = before.consoleRequiresSecret;
+    }
+
+    /** The same rules with other account JWTs. Only the {@linkplain #peersOf peers of the changed accounts} have to be checked again. */
+    public ConnectionAdmission withAccounts(Function<ConfiguredAuthenticator, Authenticator> delegation) {
+        return new ConnectionAdmission(this, delegation);
+    }
+
+    /** Identifies this instance without keeping its users and accounts reachable. */
+    Object version() {
+        return version;
+    }
+
+    /** Adds a peer to the {@linkplain #peersOf peers} of the accounts that it depends on; returns the action that removes it, or null if there are none. */
+    @Nullable
+    Runnable register(Authentication.Peer peer, UserIdentity user) {
+        List<String> accounts = portOf(peer.credentials()).authenticator().accountsOf(user);
+        return accounts.isEmpty() ? null : peers.add(peer, accounts);
+    }
+
+    /**
+     * The peers that a change of this account's JWT may affect. One that has not been checked since the last reload is missing, but its check is
+     * already due.
+     */
+    public Collection<Authentication.Peer> peersOf(String account) {
+        return peers.of(account);
     }
 
     private Port newPort(PortPolicy policy, Function<ConfiguredAuthenticator, Authenticator> delegation) {

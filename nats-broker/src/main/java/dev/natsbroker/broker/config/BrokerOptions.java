@@ -3,6 +3,7 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionValues;
+import dev.natsbroker.broker.runtime.PersistentMap;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -80,7 +81,9 @@ public record BrokerOptions(
      */
     @API(status = API.Status.INTERNAL)
     public BrokerOptions {
-        accounts = Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
+        accounts = accounts instanceof PersistentMap
+                ? accounts
+                : Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
         mappings = List.copyOf(mappings);
         values = new OptionValues()
                 .setAll(values)

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.config;
 
 import java.net.URI;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +41,7 @@ public record OperatorOptions(
     public OperatorOptions {
         operators = List.copyOf(operators);
         trustedKeys = List.copyOf(trustedKeys);
-        accounts = Map.copyOf(new LinkedHashMap<>(accounts));
+        accounts = Map.copyOf(accounts);
         pinnedAccounts = Set.copyOf(pinnedAccounts);
     }
 

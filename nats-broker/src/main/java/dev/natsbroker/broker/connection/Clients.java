@@ -132,6 +132,18 @@ public final class Clients {
         open.values().forEach(client -> client.loop().run(client::settingsChanged));
     }
 
+    /** Makes the clients that depend on the JWT of this account apply it, on their own loops. */
+    public void refresh(String name) {
+        List<ClientConnection> affected = admission.get().peersOf(name).stream()
+                .flatMap(peer -> peer instanceof Login login ? Stream.of(login.connection()) : Stream.empty())
+                .toList();
+        affected.forEach(client -> client.loop().run(client::settingsChanged));
+        Account account = accounts.find(name);
+        if (account != null) {
+            turnAwayExcess(account, affected);
+        }
+    }
+
     /** Replaces the watcher that is notified when clients connect and disconnect. */
     public void watch(ClientWatcher newWatcher) {
         this.watcher = newWatcher;
@@ -342,14 +354,16 @@ public final class Clients {
         if (openCount() > serverMax) {
             closeBeyond(serverMax, open().stream(), ProtocolError.MAX_CONNECTIONS);
         }
-        for (Account account : accounts().all()) {
-            int max = account.limits().maxConnections();
-            if (max >= 0 && account.connections() > max) {
-                closeBeyond(
-                        max,
-                        open().stream().filter(client -> isSignedUserOf(account, client.snapshot(false))),
-                        ProtocolError.MAX_ACCOUNT_CONNECTIONS);
-            }
+        accounts().all().forEach(account -> turnAwayExcess(account, open()));
+    }
+
+    private static void turnAwayExcess(Account account, Collection<ClientConnection> candidates) {
+        int max = account.limits().maxConnections();
+        if (max >= 0 && account.connections() > max) {
+            closeBeyond(
+                    max,
+                    candidates.stream().filter(client -> isSignedUserOf(account, client.snapshot(false))),
+                    ProtocolError.MAX_ACCOUNT_CONNECTIONS);
         }
     }
 

@@ -377,6 +377,10 @@ public final class Login implements Authentication.Peer {
         }
     }
 
+    ClientConnection connection() {
+        return connection;
+    }
+
     /** The account that the client is bound to. */
     public Account account() {
         return account;

@@ -27,6 +27,9 @@ final class AccountFolder {
     private final Disk disk;
     private final ResolverOptions options;
 
+    /** Whether the last write has failed, so that a file may exist and not be durable. */
+    private boolean isInDoubt;
+
     AccountFolder(Disk disk, ResolverOptions options) {
         this.disk = disk;
         this.options = options;
@@ -70,9 +73,14 @@ final class AccountFolder {
 
     /** Stores a JWT, replacing the account's previous one. It survives a power loss once this returns. */
     void save(String account, String token) throws IOException {
+        if (!isInDoubt && token.equals(tokenOf(account))) {
+            return;
+        }
+        isInDoubt = true;
         disk.createDirectories(options.directory());
         SmallFiles.replaceDurably(
                 disk, path(account), UNFINISHED, ByteBuffer.wrap(token.getBytes(StandardCharsets.UTF_8)));
+        isInDoubt = false;
     }
 
     /** Deletes an account, if it is there. */

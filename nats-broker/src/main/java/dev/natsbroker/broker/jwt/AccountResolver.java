@@ -9,6 +9,7 @@ import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.transport.HttpFetcher;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,7 @@ public final class AccountResolver {
     private static final int ACCOUNTS_OF_A_SEARCH_MAX = 100;
 
     /** How resolved accounts are applied. */
-    private record Renewal(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {}
+    private record Renewal(Executor worker, Consumer<Collection<String>> renew, Supplier<TokenAuthenticator> inForce) {}
 
     private final @Nullable AccountCache cache;
     private final ServerLog log;
@@ -106,10 +108,10 @@ public final class AccountResolver {
      * Starts to look up accounts.
      *
      * @param worker runs {@code renew}
-     * @param renew has the server read its accounts again
+     * @param renew has the server read the JWTs of these accounts again
      * @param inForce the current authenticator
      */
-    public void connect(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {
+    public void connect(Executor worker, Consumer<Collection<String>> renew, Supplier<TokenAuthenticator> inForce) {
         renewal = new Renewal(worker, renew, inForce);
     }
 
@@ -153,7 +155,7 @@ public final class AccountResolver {
             return;
         }
         try {
-            ready.renew().run();
+            ready.renew().accept(Set.of(account));
         } catch (IllegalArgumentException e) {
             found.replace(account, text, before);
             log.refused(
@@ -227,7 +229,7 @@ public final class AccountResolver {
                                         RefusalCause.ACCOUNT_NOT_LOADED.of("Account " + account
                                                 + " could not be fetched from " + source + ": " + reason(failure)));
                             } else if (tokens.containsKey(account)) {
-                                next = putInForce(account, tokens, ready, asking);
+                                next = putInForce(tokens, ready, asking);
                             }
                             searches.remove(account);
                             search.complete(next);
@@ -244,7 +246,7 @@ public final class AccountResolver {
         }
         String before = found.put(account, token);
         try {
-            ready.renew().run();
+            ready.renew().accept(Set.of(account));
             addToCache(account);
             return true;
         } catch (IllegalArgumentException e) {
@@ -260,25 +262,23 @@ public final class AccountResolver {
     /** Evicts accounts: their users are disconnected, and the next login looks them up again. */
     void forget(List<String> accounts) {
         Renewal ready = renewal;
-        if (ready != null && found.keySet().removeAll(accounts)) {
-            ready.renew().run();
+        if (ready != null) {
+            accounts.forEach(found::remove);
+            ready.renew().accept(accounts);
         }
     }
 
-    /** After startup many accounts are resolved concurrently: the first caller applies all of them. */
-    private TokenAuthenticator putInForce(
-            String account, Map<String, String> tokens, Renewal ready, TokenAuthenticator asking) {
+    private TokenAuthenticator putInForce(Map<String, String> tokens, Renewal ready, TokenAuthenticator asking) {
         Set<String> accounts = tokens.keySet();
         StoredAccounts kept = folder;
         try {
             if (kept != null) {
                 kept.merge(tokens.values(), asking.mode().trusted());
-            } else if (!ready.inForce().get().knowsAccount(account)) {
-                ready.renew().run();
             }
+            ready.renew().accept(accounts);
             return ready.inForce().get();
         } catch (RuntimeException e) { // any failure: clients are waiting for a result
-            found.keySet().removeAll(accounts);
+            accounts.forEach(found::remove);
             log.refused(
                     Level.WARN,
                     RefusalCause.ACCOUNT_NOT_LOADED.of(
@@ -339,12 +339,17 @@ public final class AccountResolver {
 
     /** Looks up all previously resolved accounts again, one at a time: changes take effect, and users of deleted accounts are disconnected. */
     public void findAgain(OperatorMode mode) {
+        StoredAccounts kept = folder;
+        if (kept != null) {
+            kept.countAgain();
+        }
         Renewal ready = renewal;
         if (ready == null || found.isEmpty() || !source.hasAll()) {
             return;
         }
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
-        for (String account : found.keySet()) {
+        Set<String> accounts = Set.copyOf(found.keySet());
+        for (String account : accounts) {
             last = last.thenCompose(done -> source.find(account)).thenAccept(token -> {
                 if (token.isEmpty()) {
                     found.remove(account);
@@ -362,7 +367,7 @@ public final class AccountResolver {
                                         + source + ": " + reason(failure)));
                     }
                     try {
-                        ready.renew().run();
+                        ready.renew().accept(accounts);
                     } catch (IllegalArgumentException e) {
                         log.refused(
                                 Level.WARN,

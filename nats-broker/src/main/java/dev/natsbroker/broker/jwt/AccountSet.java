@@ -8,102 +8,165 @@ import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.config.SharingCheck;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.PersistentMap;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.MappingTable;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Converts account JWTs to options. Accounts have different owners: an invalid part of one is skipped and logged, and must not keep the server
- * from serving the others. Used once, by one thread.
+ * from serving the others. It looks only at the accounts that have changed, and at those that share something with them; at a start or a reload,
+ * all accounts are new. Used once, by one thread.
  */
 final class AccountSet {
-    private final Map<String, TrustedAccount> trusted;
+    private final LoadedAccounts before;
     private final @Nullable String systemAccount;
     private final VerifiedTokens tokens;
     private final long seconds;
     private final ServerLog log;
-    private final Map<String, AccountOptions> accounts = new LinkedHashMap<>();
-    private final Map<String, List<Activations>> privateExports = new HashMap<>();
+    private final Set<String> changed = new TreeSet<>();
+    private final Set<String> importers = new TreeSet<>();
+    private PersistentMap<TrustedAccount> trusted;
+    private PersistentMap<SignedAccount> signed;
+    private PersistentMap<List<List<String>>> approved;
+    private PersistentMap<AccountOptions> offered;
+    private PersistentMap<AccountOptions> options;
+    private PersistentMap<SignedAccount> byTime;
+    private ImportGraph graph;
 
-    /** The exports as they were signed. A skipped export still governs its subject; otherwise a wider export would expose it. */
-    private final Map<String, List<ExportOptions>> signedExports = new HashMap<>();
-
-    private long changesAt;
-
-    /**
-     * @param trusted the accounts by key; those that cannot be used at all are removed
-     * @param seconds the time now, since 1970
-     */
+    /** @param seconds the time now, since 1970 */
     AccountSet(
-            Map<String, TrustedAccount> trusted,
-            @Nullable String systemAccount,
-            VerifiedTokens tokens,
-            long seconds,
-            ServerLog log) {
-        this.trusted = trusted;
+            LoadedAccounts before, @Nullable String systemAccount, VerifiedTokens tokens, long seconds, ServerLog log) {
+        this.before = before;
         this.systemAccount = systemAccount;
         this.tokens = tokens;
         this.seconds = seconds;
         this.log = log;
+        this.trusted = before.trusted();
+        this.signed = before.signed();
+        this.approved = before.approved();
+        this.offered = before.offered();
+        this.options = before.options();
+        this.byTime = before.byTime();
+        this.graph = before.imports();
     }
 
-    Map<String, AccountOptions> options() {
-        trusted.values().removeIf(account -> !read(account));
-        // Only now: an export must not name an importer that is removed afterwards.
-        accounts.replaceAll((key, account) -> account.withExports(
-                exports(Objects.requireNonNull(trusted.get(key)), account).toArray(ExportOptions[]::new)));
-        SharingCheck check = new SharingCheck(Map.copyOf(accounts));
-        accounts.replaceAll((key, account) -> account.withExports(account.exports().stream()
-                        .filter(export -> isFine(key, check.problemOf(export)))
-                        .toArray(ExportOptions[]::new))
-                .withMappings(account.mappings().stream()
-                        .filter(mapping -> isFine(key, problemOf(mapping)))
-                        .toList()));
-        SharingCheck shared = new SharingCheck(Map.copyOf(accounts));
-        accounts.replaceAll((key, account) -> account.withImports(imports(key, account, shared)));
-        return accounts;
+    /** Adds or replaces an account; removes it if it cannot be used at all. */
+    void put(TrustedAccount account) {
+        remove(account.key());
+        SignedAccount read = read(account);
+        if (read != null) {
+            changed.add(read.key());
+            trusted = trusted.with(read.key(), account);
+            signed = signed.with(read.key(), read);
+            graph = graph.with(read);
+            byTime = read.changesAt() == 0 ? byTime : byTime.with(LoadedAccounts.timeKeyOf(read), read);
+        }
     }
 
-    /** When the options change even though no JWT does, in seconds since 1970; 0 for never. */
-    long changesAt() {
-        return changesAt;
+    void remove(String key) {
+        SignedAccount gone = signed.get(key);
+        if (gone != null) {
+            changed.add(key);
+            trusted = trusted.without(key);
+            signed = signed.without(key);
+            approved = approved.without(key);
+            offered = offered.without(key);
+            options = options.without(key);
+            graph = graph.without(gone);
+            byTime = byTime.without(LoadedAccounts.timeKeyOf(gone));
+        }
     }
 
-    private boolean read(TrustedAccount account) {
+    /** Decides about exports and imports. Called after all changes: an export must not name an importer that is removed afterwards. */
+    LoadedAccounts finish() {
+        importers.addAll(changed);
+        for (String key : changed) {
+            importers.addAll(graph.importersOf(key));
+            SignedAccount account = signed.get(key);
+            if (account != null) {
+                List<List<String>> none =
+                        Collections.nCopies(account.options().exports().size(), List.of());
+                offer(account, approve(account, none, graph.importersOf(key)));
+            }
+        }
+        changedImportersByExporter().forEach(this::approveAgain);
+        addPossibleCycles();
+        SharingCheck check = new SharingCheck(offered);
+        for (String key : importers) {
+            AccountOptions account = offered.get(key);
+            if (account != null) {
+                options = options.with(key, account.withImports(imports(key, account, check)));
+            }
+        }
+        return new LoadedAccounts(trusted, signed, approved, offered, options, byTime, graph);
+    }
+
+    /** The accounts that were added, replaced or removed. */
+    Set<String> changed() {
+        return changed;
+    }
+
+    /** Those, and the other accounts whose imports {@link #finish} has checked again. */
+    Set<String> importers() {
+        return importers;
+    }
+
+    private @Nullable SignedAccount read(TrustedAccount account) {
         try {
-            AccountRules.requireKept(account.token(), tokens);
-            AccountOptions signed = AccountReader.read(account.token());
-            AccountOptions read = account.key().equals(systemAccount) ? SystemExports.addTo(signed) : signed;
-            accounts.put(account.key(), withJetStreamUntilExpiry(read, account.token()));
-            signedExports.put(account.key(), read.exports());
-            return true;
+            Token token = account.token();
+            AccountRules.requireKept(token, tokens);
+            AccountOptions claimed = AccountReader.read(token);
+            AccountOptions read = account.key().equals(systemAccount)
+                    ? SystemExports.addTo(claimed).withJetStream(null) // the system account never has JetStream
+                    : withJetStreamUntilExpiry(claimed, token);
+            Map<String, Token> activations = Activations.in(token, tokens);
+            long changesAt = read.jetStream() == null ? 0 : token.expires();
+            for (Token activation : activations.values()) {
+                changesAt = TokenLimits.end(changesAt, nextChangeOf(activation));
+            }
+            return new SignedAccount(account, withUsableMappings(read), activations, changesAt);
         } catch (IllegalArgumentException e) {
             log.refused(
                     Level.WARN,
                     RefusalCause.ACCOUNT_NOT_LOADED.of("The JWT of account " + account.key()
                             + " cannot be used, and no client can authenticate in it: " + e.getMessage()));
-            return false;
+            return null;
         }
     }
 
     /** No client can authenticate in an expired account, but imports, sources and schedules would keep filling its streams. */
     private AccountOptions withJetStreamUntilExpiry(AccountOptions account, Token token) {
-        if (account.jetStream() == null || token.isExpiredAt(seconds)) {
-            return account.withJetStream(null);
+        return token.isExpiredAt(seconds) ? account.withJetStream(null) : account;
+    }
+
+    private long nextChangeOf(Token activation) {
+        if (activation.isExpiredAt(seconds)) {
+            return 0;
         }
-        changesAt = TokenLimits.end(changesAt, token.expires());
-        return account;
+        return seconds < activation.notBefore() ? activation.notBefore() : activation.expires();
+    }
+
+    private AccountOptions withUsableMappings(AccountOptions account) {
+        return account.withMappings(account.mappings().stream()
+                .filter(mapping -> isFine(account.name(), problemOf(mapping)))
+                .toList());
     }
 
     private boolean isFine(String account, @Nullable String problem) {
@@ -146,57 +209,138 @@ final class AccountSet {
                         + ": remove one of them";
     }
 
+    /** A skipped export still governs its subject; otherwise a wider export would expose it. */
     private @Nullable String rejectionByExport(String key, ImportOptions imported, SharingCheck check) {
-        ExportOptions export = ExportLookup.find(signedExports.getOrDefault(imported.account(), List.of()), imported);
+        SignedAccount exporter = signedOf(imported.account());
+        ExportOptions export = ExportLookup.find(exporter.options().exports(), imported);
         return export == null || check.problemOf(export) != null
                 ? "the import of " + imported.subject() + " has no valid export: ask the exporter to correct it"
-                : missingActivation(key, imported, export);
+                : missingActivation(signedOf(key), imported, exporter, export);
     }
 
-    private @Nullable String missingActivation(String key, ImportOptions imported, ExportOptions export) {
-        TrustedAccount importer = Objects.requireNonNull(trusted.get(key));
-        boolean isAllowed = privateExports.getOrDefault(imported.account(), List.of()).stream()
-                .filter(activations -> activations.areFor(export))
+    private @Nullable String missingActivation(
+            SignedAccount importer, ImportOptions imported, SignedAccount exporter, ExportOptions export) {
+        boolean isAllowed = IntStream.range(0, exporter.options().exports().size())
+                .mapToObj(index -> Activations.ofExport(exporter.trusted(), index))
+                .filter(activations -> activations.areRequired() && activations.areFor(export))
                 .allMatch(activations -> activations.allows(importer, imported, seconds));
         return isAllowed
                 ? null
                 : "the import of " + imported.subject() + " has no valid activation token: ask the exporter for one";
     }
 
-    /** The exports; those that need an activation are open to the accounts that have one, and left out if there is none. */
-    private List<ExportOptions> exports(TrustedAccount account, AccountOptions read) {
-        List<ExportOptions> open = new ArrayList<>();
-        JsonNode claims = account.token().nats().path("exports");
-        for (int i = 0; i < read.exports().size(); i++) {
-            ExportOptions export = read.exports().get(i);
-            if (!claims.path(i).path("token_req").asBoolean(false)) {
-                open.add(export);
-                continue;
-            }
-            Activations activations = new Activations(account, claims.path(i), tokens);
-            privateExports
-                    .computeIfAbsent(account.key(), key -> new ArrayList<>())
-                    .add(activations);
-            List<String> approved = trusted.values().stream()
-                    .filter(importer -> isAnyValid(activations.of(importer)))
-                    .map(TrustedAccount::key)
-                    .toList();
-            if (!approved.isEmpty()) {
-                open.add(export.withAccounts(approved));
+    private SignedAccount signedOf(String key) {
+        return Objects.requireNonNull(signed.get(key));
+    }
+
+    /** The accounts that the former and the present imports of an account name. */
+    private List<String> exportersOf(String key) {
+        return Stream.of(before.signed(), signed)
+                .flatMap(accounts -> Stream.ofNullable(accounts.get(key)))
+                .flatMap(account -> account.exporters().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Only for exporters that have not changed themselves. */
+    private Map<String, List<String>> changedImportersByExporter() {
+        Map<String, List<String>> byExporter = new TreeMap<>();
+        for (String key : changed) {
+            for (String exporter : exportersOf(key)) {
+                if (!changed.contains(exporter) && signed.containsKey(exporter)) {
+                    byExporter
+                            .computeIfAbsent(exporter, any -> new ArrayList<>())
+                            .add(key);
+                }
             }
         }
+        return byExporter;
+    }
+
+    /** The other importers are affected only if an export gains its first account or loses its last one, and so appears or disappears. */
+    private void approveAgain(String key, List<String> candidates) {
+        SignedAccount exporter = signedOf(key);
+        List<List<String>> former = Objects.requireNonNull(approved.get(key));
+        List<List<String>> present = approve(exporter, former, candidates);
+        if (present.equals(former)) {
+            return;
+        }
+        List<ExportOptions> exports = offer(exporter, present);
+        options = options.with(
+                key, Objects.requireNonNull(options.get(key)).withExports(exports.toArray(ExportOptions[]::new)));
+        if (IntStream.range(0, present.size())
+                .anyMatch(i -> present.get(i).isEmpty() != former.get(i).isEmpty())) {
+            importers.addAll(graph.importersOf(key));
+        }
+    }
+
+    /** The approved accounts of each export, after a new decision about the {@code candidates}. */
+    private List<List<String>> approve(
+            SignedAccount exporter, List<List<String>> former, Collection<String> candidates) {
+        List<List<String>> present = new ArrayList<>(former);
+        for (int i = 0; i < former.size(); i++) {
+            Activations activations = Activations.ofExport(exporter.trusted(), i);
+            if (activations.areRequired()) {
+                present.set(i, approve(activations, former.get(i), candidates));
+            }
+        }
+        return List.copyOf(present);
+    }
+
+    private List<String> approve(Activations activations, List<String> former, Collection<String> candidates) {
+        List<String> present = new ArrayList<>(former);
+        for (String key : candidates) {
+            SignedAccount importer = signed.get(key);
+            boolean isApproved =
+                    importer != null && activations.of(importer).stream().anyMatch(token -> token.isValidAt(seconds));
+            int index = Collections.binarySearch(present, key);
+            if (isApproved && index < 0) {
+                present.add(-index - 1, key);
+            } else if (!isApproved && index >= 0) {
+                present.remove(index);
+            }
+        }
+        return List.copyOf(present);
+    }
+
+    /** Exports that need an activation are open to the accounts that have one, and left out if there is none. */
+    private List<ExportOptions> offer(SignedAccount account, List<List<String>> approvals) {
+        SharingCheck check = new SharingCheck(Map.of());
+        List<ExportOptions> open = new ArrayList<>();
+        for (int i = 0; i < approvals.size(); i++) {
+            ExportOptions export = account.options().exports().get(i);
+            boolean isPublic = !Activations.ofExport(account.trusted(), i).areRequired();
+            if ((isPublic || !approvals.get(i).isEmpty()) && isFine(account.key(), check.problemOf(export))) {
+                open.add(export.withAccounts(approvals.get(i)));
+            }
+        }
+        approved = approved.with(account.key(), approvals);
+        offered = offered.with(account.key(), account.options().withExports(open.toArray(ExportOptions[]::new)));
         return open;
     }
 
-    private boolean isAnyValid(List<Token> activations) {
-        boolean isAnyValid = false;
-        for (Token activation : activations) {
-            isAnyValid |= activation.isValidAt(seconds);
-            if (!activation.isExpiredAt(seconds)) {
-                long next = seconds < activation.notBefore() ? activation.notBefore() : activation.expires();
-                changesAt = TokenLimits.end(changesAt, next);
+    /** Each account of a cycle loses its import, so changed imports may affect any account that they lead to, or have led to. */
+    private void addPossibleCycles() {
+        Deque<String> ahead = new ArrayDeque<>();
+        for (String key : changed) {
+            boolean isImported = !graph.importersOf(key).isEmpty()
+                    || !before.imports().importersOf(key).isEmpty();
+            if (isImported && !importsOf(before.signed().get(key)).equals(importsOf(signed.get(key)))) {
+                ahead.add(key);
             }
         }
-        return isAnyValid;
+        Set<String> reached = new HashSet<>(ahead);
+        while (!ahead.isEmpty()) {
+            String key = ahead.remove();
+            List<String> exporters = exportersOf(key);
+            if (!exporters.isEmpty()) {
+                importers.add(key);
+            }
+            exporters.stream().filter(reached::add).forEach(ahead::add);
+        }
+    }
+
+    private static List<ImportOptions> importsOf(@Nullable SignedAccount account) {
+        return account == null ? List.of() : account.options().imports();
     }
 }

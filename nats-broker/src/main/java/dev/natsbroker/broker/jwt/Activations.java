@@ -6,8 +6,9 @@ import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -16,16 +17,41 @@ import tools.jackson.databind.JsonNode;
  *
  * @param exporter the account that exports
  * @param export the export, as its JWT has it
- * @param tokens parses and verifies JWTs
  */
-record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens tokens) {
+record Activations(TrustedAccount exporter, JsonNode export) {
+    static Activations ofExport(TrustedAccount exporter, int index) {
+        return new Activations(exporter, exporter.token().nats().path("exports").path(index));
+    }
+
+    /**
+     * The activations in the imports of an account, by their texts.
+     *
+     * @throws InvalidTokenException if one cannot be read
+     */
+    static Map<String, Token> in(Token account, VerifiedTokens tokens) {
+        Map<String, Token> activations = new HashMap<>();
+        for (JsonNode imported : account.nats().path("imports")) {
+            String text = imported.path("token").asString("");
+            if (!text.isEmpty()) {
+                activations.put(text, tokens.read(text, Token.Kind.ACTIVATION));
+            }
+        }
+        return Map.copyOf(activations);
+    }
+
+    /** False for a public export. */
+    boolean areRequired() {
+        return export.path("token_req").asBoolean(false);
+    }
+
     /** The activations that an account has, regardless of their validity periods. */
-    List<Token> of(TrustedAccount importer) {
+    List<Token> of(SignedAccount importer) {
         List<Token> activations = new ArrayList<>();
-        for (JsonNode imported : importer.token().nats().path("imports")) {
+        for (JsonNode imported : importer.trusted().token().nats().path("imports")) {
             boolean isThis = imported.path("account").asString("").equals(exporter.key())
                     && AccountReader.kind(imported) == AccountReader.kind(export);
-            Token token = isThis ? read(imported.path("token").asString("")) : null;
+            Token token =
+                    isThis ? importer.activations().get(imported.path("token").asString("")) : null;
             if (token != null && isActivation(token, importer)) {
                 activations.add(token);
             }
@@ -40,7 +66,7 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
     }
 
     /** Whether an account may have this import at a time: an activation for one part of an export grants no other part. */
-    boolean allows(TrustedAccount importer, ImportOptions imported, long seconds) {
+    boolean allows(SignedAccount importer, ImportOptions imported, long seconds) {
         return of(importer).stream().anyMatch(token -> token.isValidAt(seconds) && covers(token.nats(), imported));
     }
 
@@ -51,15 +77,7 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
                 SubjectPairing.of(imported.subject(), imported.localSubject()).fromPattern());
     }
 
-    private @Nullable Token read(String text) {
-        try {
-            return tokens.read(text, Token.Kind.ACTIVATION);
-        } catch (InvalidTokenException e) {
-            return null;
-        }
-    }
-
-    private boolean isActivation(Token token, TrustedAccount importer) {
+    private boolean isActivation(Token token, SignedAccount importer) {
         String account = token.nats().path("issuer_account").asString("");
         boolean isFromExporter = token.issuer().equals(exporter.key())
                 || account.equals(exporter.key()) && exporter.signingKeys().containsKey(token.issuer());

@@ -2,32 +2,34 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.AccountOptions;
+import dev.natsbroker.broker.config.AuthorizationKeys;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.runtime.PersistentMap;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.text.GoFileError;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The accounts that trusted operators have signed. Immutable.
  *
  * @param trusted the public keys that may sign accounts
- * @param accounts by public key
+ * @param strict those of them whose accounts may sign users only with signing keys
  * @param options the options, with these accounts in place of configured ones
- * @param changesAt when they change even though no JWT does, in seconds since 1970; 0 for never
  */
-public record OperatorMode(
-        List<String> trusted, Map<String, TrustedAccount> accounts, BrokerOptions options, long changesAt) {
+public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccounts loaded, BrokerOptions options) {
     /**
      * Reads the JWTs that {@code options} hold. Untrusted accounts are skipped: no client can authenticate in them.
      *
@@ -61,36 +63,95 @@ public record OperatorMode(
                 trusted.add(operator.subject());
             }
         }
-        Map<String, TrustedAccount> accounts = new LinkedHashMap<>();
         if (finder != null) {
             finder.open(systemAccount);
         }
         Map<String, String> texts = all(given, disk, finder == null ? Map.of() : finder.found());
-        texts.forEach((key, text) -> {
-            Token token = account(key, text, trusted, tokens, log);
-            if (token != null) {
-                accounts.put(key, TrustedAccount.of(token, text, strict.contains(token.issuer())));
-            }
-        });
-        AccountSet set = new AccountSet(accounts, systemAccount, tokens, seconds, log);
-        Map<String, AccountOptions> merged = set.options();
+        AccountSet set = new AccountSet(LoadedAccounts.NONE, systemAccount, tokens, seconds, log);
+        OperatorMode empty = new OperatorMode(
+                List.copyOf(trusted),
+                Set.copyOf(strict),
+                LoadedAccounts.NONE,
+                options.toBuilder().systemAccount(systemAccount).build());
+        texts.forEach((key, text) -> empty.put(set, key, text, tokens, log));
         tokens.endPass();
-        if (systemAccount != null) {
-            merged.computeIfPresent(
-                    systemAccount,
-                    (key, system) -> system.withJetStream(null)); // the system account never has JetStream
-            if (!texts.containsKey(systemAccount) && canArriveLater(systemAccount, given)) {
-                merged.put(systemAccount, AccountOptions.of(systemAccount));
+        return empty.with(set.finish(), systemAccount != null && texts.containsKey(systemAccount));
+    }
+
+    /**
+     * Reads the JWTs of some accounts again, and the accounts that time has changed. The result is that of {@link #of}, if no other JWT has
+     * changed. The parameters are the same, too.
+     *
+     * @throws IllegalArgumentException if the server cannot work with the result
+     */
+    public AccountChange change(
+            Collection<String> keys,
+            long seconds,
+            ServerLog log,
+            Disk disk,
+            VerifiedTokens tokens,
+            @Nullable AccountResolver finder) {
+        String system = options.systemAccount();
+        VerifiedTokens fresh = new VerifiedTokens();
+        AccountSet set = new AccountSet(loaded, system, fresh, seconds, log);
+        loaded.dueAt(seconds).forEach(account -> set.put(account.trusted()));
+        boolean hasSystemToken = system != null && accounts().containsKey(system);
+        for (String key : keys) {
+            String text = one(key, disk, finder == null ? Map.of() : finder.found());
+            if (text == null) {
+                set.remove(key);
+            } else if (!text.equals(tokenOf(key))) {
+                put(set, key, text, fresh, log);
             }
+            hasSystemToken = key.equals(system) ? text != null : hasSystemToken;
+        }
+        boolean isSystemNamed = system != null && keys.contains(system);
+        if (set.changed().isEmpty() && (!isSystemNamed || accounts().containsKey(system))) {
+            return new AccountChange(this, Set.of(), Set.of());
+        }
+        OperatorMode next = with(set.finish(), hasSystemToken);
+        if (system != null && !next.options.accounts().containsKey(system)) {
+            next.options.validate(); // of all rules, a JWT can break only this one: the system account has to exist
+        }
+        set.changed().stream()
+                .flatMap(key -> Stream.ofNullable(loaded.signed().get(key)))
+                .forEach(tokens::forget);
+        return new AccountChange(next, set.changed(), set.importers());
+    }
+
+    private void put(AccountSet set, String key, String text, VerifiedTokens tokens, ServerLog log) {
+        Token token = account(key, text, trusted, tokens, log);
+        if (token == null) {
+            set.remove(key);
+        } else {
+            set.put(TrustedAccount.of(token, text, strict.contains(token.issuer())));
+        }
+    }
+
+    /** @param hasSystemToken whether there is a JWT for the system account, even an unusable one */
+    private OperatorMode with(LoadedAccounts next, boolean hasSystemToken) {
+        String system = options.systemAccount();
+        PersistentMap<AccountOptions> all = next.options();
+        if (system != null
+                && !hasSystemToken
+                && canArriveLater(system, options.authorization().operator())) {
+            all = all.with(system, AccountOptions.of(system));
         }
         return new OperatorMode(
-                List.copyOf(trusted),
-                Map.copyOf(accounts),
-                options.toBuilder()
-                        .accounts(merged)
-                        .systemAccount(systemAccount)
-                        .build(),
-                set.changesAt());
+                trusted,
+                strict,
+                next,
+                options.toBuilder().set(AuthorizationKeys.ACCOUNTS, all).build());
+    }
+
+    /** By public key. */
+    Map<String, TrustedAccount> accounts() {
+        return loaded.trusted();
+    }
+
+    /** When the accounts change even though no JWT does, in seconds since 1970; 0 for never. */
+    public long changesAt() {
+        return loaded.changesAt();
     }
 
     /**
@@ -125,7 +186,7 @@ public record OperatorMode(
 
     /** The JWT of an account; empty if it is not in effect. */
     public String tokenOf(String account) {
-        TrustedAccount known = accounts.get(account);
+        TrustedAccount known = accounts().get(account);
         return known == null ? "" : known.text();
     }
 
@@ -143,13 +204,33 @@ public record OperatorMode(
             try {
                 all.putAll(new AccountFolder(disk, given.resolver()).all());
             } catch (IOException e) {
-                throw new IllegalArgumentException(
-                        "the directory of the resolver cannot be read: "
-                                + GoFileError.describe("open", given.resolver().directory(), e),
-                        e);
+                throw unreadable(given.resolver(), e);
             }
         }
         return all;
+    }
+
+    /** The JWT that {@link #all} has for an account, or null. */
+    private @Nullable String one(String key, Disk disk, Map<String, String> found) {
+        OperatorOptions given = options.authorization().operator();
+        ResolverOptions folder = given.resolver();
+        String text = null;
+        if (folder != null) {
+            try {
+                text = new AccountFolder(disk, folder).tokenOf(key);
+            } catch (IOException e) {
+                throw unreadable(folder, e);
+            }
+        }
+        text = text == null ? found.get(key) : text;
+        return text == null ? given.accounts().get(key) : text;
+    }
+
+    private static IllegalArgumentException unreadable(ResolverOptions folder, IOException failure) {
+        return new IllegalArgumentException(
+                "the directory of the resolver cannot be read: "
+                        + GoFileError.describe("open", folder.directory(), failure),
+                failure);
     }
 
     /**
@@ -169,7 +250,7 @@ public record OperatorMode(
     }
 
     private static @Nullable Token account(
-            String key, String text, Set<String> trusted, VerifiedTokens tokens, ServerLog log) {
+            String key, String text, List<String> trusted, VerifiedTokens tokens, ServerLog log) {
         String problem;
         try {
             Token token = tokens.read(text, Token.Kind.ACCOUNT);

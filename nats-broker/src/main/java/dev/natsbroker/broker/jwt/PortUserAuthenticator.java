@@ -8,6 +8,7 @@ import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Authenticates a port's configured users in operator mode, where their accounts belong to the operator and may expire or be deleted. Immutable. */
@@ -31,6 +32,11 @@ public record PortUserAuthenticator(Authenticator configured, OperatorMode mode,
     @Override
     public boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
         return configured.hasRemoved(account, verifiedName, admittedSeconds);
+    }
+
+    @Override
+    public List<String> accountsOf(UserIdentity user) {
+        return List.of(user.accountName());
     }
 
     private AuthResult untilAccountEnds(AuthResult result) {

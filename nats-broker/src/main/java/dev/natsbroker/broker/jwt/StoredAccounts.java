@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class StoredAccounts implements AccountRegistry {
     private final AccountFolder folder;
     private final Supplier<Map<String, String>> preloaded;
-    private final Runnable onChange;
+    private final Consumer<Collection<String>> onChange;
     private final long limit;
     private final ReentrantLock lock = new ReentrantLock();
+
+    /** The accounts that count towards the limit; null until the directory has been listed. Changed under the lock. */
+    private volatile @Nullable Set<String> counted;
 
     private interface FolderWork<T> {
         T run() throws IOException;
@@ -31,14 +34,14 @@ public final class StoredAccounts implements AccountRegistry {
     /**
      * @param limit how many accounts there may be, with the preloaded ones; 0 for any number
      * @param preloaded the JWTs of {@code resolver_preload}, which those in the directory override
-     * @param onChange applies the accounts in the directory
+     * @param onChange applies what the directory has for these accounts
      */
     public StoredAccounts(
             Disk disk,
             ResolverOptions options,
             long limit,
             Supplier<Map<String, String>> preloaded,
-            Runnable onChange) {
+            Consumer<Collection<String>> onChange) {
         this.preloaded = preloaded;
         this.folder = new AccountFolder(disk, options);
         this.onChange = onChange;
@@ -90,11 +93,17 @@ public final class StoredAccounts implements AccountRegistry {
         }
         locked(() -> {
             Map<String, @Nullable String> before = new HashMap<>();
-            for (String account : Set.copyOf(accounts)) {
-                before.put(account, folder.tokenOf(account));
-                folder.delete(account);
+            try {
+                for (String account : Set.copyOf(accounts)) {
+                    before.put(account, folder.tokenOf(account));
+                    folder.delete(account);
+                    if (limit > 0 && !preloaded.get().containsKey(account)) {
+                        counted().remove(account);
+                    }
+                }
+            } finally {
+                putInForce(before);
             }
-            putInForce(before);
             return before.size();
         });
     }
@@ -132,26 +141,51 @@ public final class StoredAccounts implements AccountRegistry {
         }
     }
 
-    /** Applies the JWTs that fit within the limit; returns their number. */
+    /** Applies the JWTs that fit within the limit; returns their number. If the disk fails, those that were saved until then are applied. */
     private int save(Map<String, String> tokens) throws IOException {
-        Set<String> counted = new HashSet<>();
-        if (limit > 0) {
-            counted.addAll(folder.accounts());
-            counted.addAll(preloaded.get().keySet());
-        }
         Map<String, @Nullable String> before = new HashMap<>();
-        for (Map.Entry<String, String> token : tokens.entrySet()) {
-            String account = token.getKey();
-            if (limit == 0 || counted.size() < limit || counted.contains(account)) {
-                counted.add(account);
-                before.put(account, folder.tokenOf(account));
-                folder.save(account, token.getValue());
+        try {
+            for (Map.Entry<String, String> token : tokens.entrySet()) {
+                String account = token.getKey();
+                if (reserve(account)) {
+                    before.put(account, folder.tokenOf(account));
+                    folder.save(account, token.getValue());
+                }
             }
-        }
-        if (!before.isEmpty()) {
+        } finally {
             putInForce(before);
         }
         return before.size();
+    }
+
+    /** Returns whether the account is within the limit, and counts it if so. */
+    private boolean reserve(String account) throws IOException {
+        if (limit == 0 || counted().contains(account)) {
+            return true;
+        }
+        if (counted().size() >= limit) {
+            countAgain(); // an administrator may have removed files
+        }
+        Set<String> accounts = counted();
+        if (accounts.size() < limit) {
+            accounts.add(account);
+        }
+        return accounts.contains(account);
+    }
+
+    private Set<String> counted() throws IOException {
+        Set<String> accounts = counted;
+        if (accounts == null) {
+            accounts = folder.accounts();
+            accounts.addAll(preloaded.get().keySet());
+            counted = accounts;
+        }
+        return accounts;
+    }
+
+    /** Called after a reload, which may have found other files, or changed the preloaded accounts. Any thread. */
+    void countAgain() {
+        counted = null;
     }
 
     private <T> T locked(FolderWork<T> work) {
@@ -181,9 +215,13 @@ public final class StoredAccounts implements AccountRegistry {
 
     /** Rolls back a change that the server cannot work with: its next start would fail. */
     private void putInForce(Map<String, @Nullable String> before) throws IOException {
+        if (before.isEmpty()) {
+            return;
+        }
         try {
-            onChange.run();
+            onChange.accept(before.keySet());
         } catch (IllegalArgumentException e) {
+            countAgain();
             for (String account : before.keySet()) {
                 String token = before.get(account);
                 if (token == null) {

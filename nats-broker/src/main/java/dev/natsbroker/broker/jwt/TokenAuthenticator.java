@@ -12,6 +12,7 @@ import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.UserGrant;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,6 +63,15 @@ public final class TokenAuthenticator implements Authenticator {
     public @Nullable Permissions permissionsOf(String account, String verifiedName, @Nullable UserGrant grant) {
         TrustedAccount trusted = mode.accounts().get(account);
         return trusted == null || grant == null ? null : TokenUsers.permissionsOf(grant, trusted);
+    }
+
+    @Override
+    public List<String> accountsOf(UserIdentity user) {
+        return user.proof() instanceof LoginProof.Callout callout && callout.presented() != null
+                ? List.of(
+                        user.accountName(),
+                        TokenUsers.accountNamedBy(Token.readAgain(callout.presented(), Token.Kind.USER)))
+                : List.of(user.accountName());
     }
 
     /** The accounts that it knows. */

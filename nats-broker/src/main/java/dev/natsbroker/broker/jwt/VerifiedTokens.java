@@ -4,11 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Parses JWTs and caches those with a verified signature, because all account JWTs are read again whenever one account changes. Entries that
+ * Parses JWTs and caches those with a verified signature, because all account JWTs are read again at each reload. Entries that
  * the last pass over all accounts did not read are evicted. Used by one thread at a time.
  */
 public final class VerifiedTokens {
-    private Map<String, Token> ofLastPass = Map.of();
+    private Map<String, Token> ofLastPass = new HashMap<>();
     private final Map<String, Token> ofThisPass = new HashMap<>();
 
     /** @throws InvalidTokenException if it is not such a JWT */
@@ -23,8 +23,14 @@ public final class VerifiedTokens {
         return known;
     }
 
+    /** Evicts the JWTs of an account that was replaced or removed between two passes. */
+    void forget(SignedAccount account) {
+        ofLastPass.remove(account.trusted().text());
+        account.activations().keySet().forEach(ofLastPass::remove);
+    }
+
     void endPass() {
-        ofLastPass = Map.copyOf(ofThisPass);
+        ofLastPass = new HashMap<>(ofThisPass);
         ofThisPass.clear();
     }
 }

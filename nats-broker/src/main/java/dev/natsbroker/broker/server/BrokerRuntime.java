@@ -7,6 +7,7 @@ import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.link.LoopBarrier;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
@@ -38,7 +39,9 @@ import dev.natsbroker.broker.vitals.HeapUse;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -260,12 +263,33 @@ public final class BrokerRuntime {
         }
     }
 
-    private void reloadAccounts() {
+    private void reloadAccounts(Collection<String> names) {
         locked(() -> {
             if (stopped.getCount() > 0) {
-                apply(state.options());
+                applyAccounts(names);
             }
         });
+    }
+
+    private void applyAccounts(Collection<String> names) {
+        Environment environment = server.environment();
+        ServerConfiguration running = auth.configuration();
+        AccountChange change = Objects.requireNonNull(running.operator())
+                .mode()
+                .change(
+                        names,
+                        environment.clock().now().getEpochSecond(),
+                        environment.log(),
+                        environment.disk(),
+                        logins.tokens(),
+                        logins.resolver());
+        if (change.accounts().isEmpty()) {
+            return;
+        }
+        services.changeAccounts(
+                ConfigurationCheck.withAccounts(running, change.mode(), environment.clock(), logins), change);
+        awaitLoops();
+        state.markOptionsLoaded();
     }
 
     /** Files are read under the lock, too: a reload must not bring back what an earlier one has read. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.JwtValidity;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.FindingHistory;
@@ -131,6 +132,11 @@ final class BrokerState implements BrokerView, Service {
             options = next.options();
             credentials = next.credentials();
         };
+    }
+
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        return prepareReload(next);
     }
 
     /** Called when a reload holds everywhere: scripts poll this time to learn that. */

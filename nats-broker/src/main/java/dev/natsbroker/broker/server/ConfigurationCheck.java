@@ -83,6 +83,21 @@ final class ConfigurationCheck {
                 credentials);
     }
 
+    /** The configuration in effect with other accounts; it reads no files. */
+    static ServerConfiguration withAccounts(
+            ServerConfiguration running, OperatorMode operator, BrokerClock clock, LoginServices logins) {
+        TokenAuthenticator byJwt =
+                new TokenAuthenticator(operator, clock, logins.callouts(), logins.resolver(), logins.checks());
+        return new ServerConfiguration(
+                operator.options(),
+                running.admission().withAccounts(users -> withOperator(users, byJwt, clock)),
+                byJwt,
+                running.tls(),
+                running.webSocketTls(),
+                running.partsTls(),
+                running.credentials());
+    }
+
     private static Map<String, TlsSetup> tlsOfParts(BrokerOptions options, BrokerClock clock, ServerLog log) {
         Map<String, TlsSetup> setups = new HashMap<>();
         for (Part part : Services.PARTS) {

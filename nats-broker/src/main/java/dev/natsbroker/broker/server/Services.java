@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.server;
 
 import dev.natsbroker.broker.console.ConsolePart;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.mqtt.port.MqttPart;
 import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -8,6 +9,7 @@ import dev.natsbroker.broker.server.service.Service;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 
 /** The open services of a broker, which go through each step of {@link Service} together. Guarded by the life cycle lock of the broker. */
 final class Services {
@@ -28,8 +30,16 @@ final class Services {
 
     /** Applies a configuration to all services, or to none if one rejects it. */
     void reload(ServerConfiguration next) {
-        List<Runnable> changes =
-                inOrder.stream().map(service -> service.prepareReload(next)).toList();
+        apply(service -> service.prepareReload(next));
+    }
+
+    /** The same for a change of some accounts. */
+    void changeAccounts(ServerConfiguration next, AccountChange change) {
+        apply(service -> service.prepareAccounts(next, change));
+    }
+
+    private void apply(Function<Service, Runnable> prepare) {
+        List<Runnable> changes = inOrder.stream().map(prepare).toList();
         changes.forEach(Runnable::run);
     }
 

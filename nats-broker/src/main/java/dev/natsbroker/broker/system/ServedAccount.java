@@ -52,6 +52,10 @@ final class ServedAccount implements LaneReceiver {
         this.prefix = prefix;
     }
 
+    Account account() {
+        return account;
+    }
+
     LaneIntake intake() {
         return account.isSystem()
                 ? services.context().intake()

@@ -15,7 +15,8 @@ import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,7 +76,7 @@ public final class SystemServices {
     private final @Nullable SystemEvents events;
     private final @Nullable SubscriberQueries subscribers;
     private final Map<String, PartRequest> ofParts = new ConcurrentHashMap<>();
-    private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
+    private final Map<String, ServedAccount> served = new HashMap<>();
     private boolean servesOthers;
 
     /**
@@ -125,7 +126,7 @@ public final class SystemServices {
     /** Serves the request of a part in all present and future accounts. Called while the services open. */
     public void add(PartRequest request) {
         ofParts.put(request.name(), request);
-        served.forEach((account, receiver) -> subscribe(receiver, request.subjectsOf(account)));
+        served.values().forEach(receiver -> subscribe(receiver, request.subjectsOf(receiver.account())));
     }
 
     /** Answers what it receives like the requests of {@code account}, with {@code prefix} in the place of {@code $SYS.REQ.}. */
@@ -172,21 +173,26 @@ public final class SystemServices {
         servers.follow(system, sink, own::publishStatsSoon, peers::forget);
     }
 
-    /** Serves exactly the accounts that exist now. Called by one thread at a time. */
     private void serveAccounts() {
+        serveAccounts(view.accounts().namesWith(served.keySet()));
+    }
+
+    /** Of these accounts, serves exactly those that exist now. Called by one thread at a time. */
+    public void serveAccounts(Collection<String> names) {
         Accounts accounts = view.accounts();
         if (accounts.systemAccount() == null) {
             return; // it was turned off, and its services with it
         }
-        served.entrySet().removeIf(entry -> {
-            boolean isGone = accounts.find(entry.getKey().name()) != entry.getKey();
-            if (isGone) {
-                entry.getValue().unsubscribe();
+        for (String name : names) {
+            Account account = accounts.find(name);
+            ServedAccount before = served.get(name);
+            if (before != null && before.account() != account) {
+                before.unsubscribe();
+                served.remove(name);
             }
-            return isGone;
-        });
-        for (Account account : accounts.all()) {
-            served.computeIfAbsent(account, this::serve);
+            if (account != null) {
+                served.computeIfAbsent(name, missing -> serve(account));
+            }
         }
     }
 

@@ -28,7 +28,7 @@ class KeptAccountsTest {
 
     private StoredAccounts registry() {
         return new StoredAccounts(
-                Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), 0, Map::of, () -> {
+                Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), 0, Map::of, changed -> {
                     if (isRejected) {
                         throw new IllegalArgumentException("cannot work with that");
                     }

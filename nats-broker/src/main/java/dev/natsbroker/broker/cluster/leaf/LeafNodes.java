@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.cluster.DialerFactory;
 import dev.natsbroker.broker.cluster.PeerConnection;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -188,10 +190,32 @@ public final class LeafNodes implements AutoCloseable {
 
     /** Applies a change of the configuration, of an account or of the cluster's name or id to the open connections. */
     public void refresh() {
-        open.forEach(node -> node.connection().loop().run(() -> {
+        open.forEach(LeafNodes::refresh);
+    }
+
+    private static void refresh(LeafNode node) {
+        node.connection().loop().run(() -> {
             node.refresh();
             node.connection().flush();
-        }));
+        });
+    }
+
+    /** Applies the changed JWTs of these accounts to their connections and remotes. */
+    public void accountsChanged(Set<String> names) {
+        for (String name : names) {
+            for (Authentication.Peer peer : admission.get().peersOf(name)) {
+                if (peer instanceof LeafNode node) {
+                    refresh(node);
+                }
+            }
+        }
+        if (remotes.useAny(names)) {
+            open.stream()
+                    .filter(node -> node instanceof SolicitedLeafNode solicited
+                            && names.contains(solicited.remote().account().name()))
+                    .forEach(LeafNodes::refresh);
+            remotes.followAccounts();
+        }
     }
 
     private void forEachAccepted(Consumer<AcceptedLeafNode> action) {

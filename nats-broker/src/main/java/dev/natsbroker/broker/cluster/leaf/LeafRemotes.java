@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the remotes in line with the options. Guarded by the life cycle lock of the broker. */
@@ -73,7 +74,7 @@ final class LeafRemotes {
         }
     }
 
-    /** An unchanged remote does without its file: each update of an account's JWT is a reload, too. */
+    /** An unchanged remote does without its file. */
     private @Nullable CredentialsFile credentials(@Nullable Path file, @Nullable RemoteSetup present) {
         if (file == null) {
             return null;
@@ -116,6 +117,17 @@ final class LeafRemotes {
             nodes.host().log().info("Leafnode " + setup + " added");
             add(setup).start();
         }
+    }
+
+    /** Whether a remote belongs to one of these accounts. */
+    boolean useAny(Set<String> names) {
+        return remotes.stream()
+                .anyMatch(remote -> names.contains(remote.account().name()));
+    }
+
+    /** Renews the remotes whose accounts were replaced. */
+    void followAccounts() {
+        apply(remotes.stream().map(LeafRemote::setup).toList());
     }
 
     /** An account whose JWT was deleted and pushed again is a new object. */

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountTotals;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
@@ -26,9 +27,15 @@ import java.util.stream.Collectors;
 final class ClusterAccountUsage {
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
+    /** What an account used on all servers, and what its streams on this one held at the same time. */
+    private record Counted(List<Usage> usage, long memoryBytes, long fileBytes) {
+        static final Counted NOTHING = new Counted(List.of(), 0, 0);
+    }
+
     private final ClusterContext cluster;
     private final Groups groups;
     private final Map<String, Long> lookedUpAt = new HashMap<>();
+    private final Map<String, Counted> counted = new HashMap<>();
     private long followedMemoryBytes;
     private long followedFileBytes;
 
@@ -101,18 +108,30 @@ final class ClusterAccountUsage {
     void share() {
         Map<String, List<Usage>> byAccount =
                 cluster.livePeers().usage().stream().collect(Collectors.groupingBy(Usage::account));
+        counted.clear();
+        byAccount.forEach((name, usage) -> counted.put(name, new Counted(usage, 0, 0)));
         for (JetStreamAccount account : cluster.engine().accounts()) {
             List<Usage> usage = byAccount.getOrDefault(account.name(), List.of());
-            AccountResources resources = account.resources();
-            resources.share(new AccountResources.RemainingLimits(
-                    ceilings(resources, usage, true), ceilings(resources, usage, false)));
-            report(resources, usage);
+            StorageUsage here = account.resources().usage();
+            if (!usage.isEmpty() || here.used(true) != 0 || here.used(false) != 0) {
+                counted.put(account.name(), new Counted(usage, here.used(true), here.used(false)));
+            }
+            share(account);
         }
         countFollowed();
         countReserved();
         lookedUpAt.values().removeIf(at -> cluster.clusterClock().hasPassed(LOOKUP_INTERVAL, at));
         byAccount.keySet().forEach(this::lookUp);
         cluster.catalog().accounts().forEach(this::lookUp);
+    }
+
+    /** Gives one account its remaining limits, by the usage that was counted last. */
+    void share(JetStreamAccount account) {
+        Counted last = counted.getOrDefault(account.name(), Counted.NOTHING);
+        AccountResources resources = account.resources();
+        resources.share(new AccountResources.RemainingLimits(
+                ceilings(resources, last, true), ceilings(resources, last, false)));
+        report(resources, last.usage());
     }
 
     private static void report(AccountResources resources, List<Usage> usage) {
@@ -133,15 +152,15 @@ final class ClusterAccountUsage {
         }
     }
 
-    private static long[] ceilings(AccountResources resources, List<Usage> usage, boolean memory) {
+    private static long[] ceilings(AccountResources resources, Counted last, boolean memory) {
         long[] ceilings = new long[StreamConfigRules.REPLICAS_MAX + 1];
         for (int replicas = 1; replicas <= StreamConfigRules.REPLICAS_MAX; replicas++) {
             Tier tier = Tier.of(resources.limits(), replicas);
             if (tier != null) {
-                long left = (tier.bytesMax(memory) - tier.used(usage, memory)) / tier.weightOf(replicas);
+                long left = (tier.bytesMax(memory) - tier.used(last.usage(), memory)) / tier.weightOf(replicas);
                 ceilings[replicas] = tier.bytesMax(memory) < 0
                         ? -1
-                        : Math.max(0, resources.usage().used(memory) + left);
+                        : Math.max(0, (memory ? last.memoryBytes() : last.fileBytes()) + left);
             }
         }
         return ceilings;

@@ -286,6 +286,26 @@ public final class ClusterMember implements MetaGroup.Listener {
         heartbeat.run();
     }
 
+    /** Applies the limits of one account, and starts or stops its streams. */
+    void reviewAccount(String name) {
+        JetStreamAccount account = cluster.engine().account(name);
+        if (account != null) {
+            shares.share(account);
+        }
+        List<StreamRecord> streams = cluster.catalog().streamsOf(name);
+        List<StreamKey> keys = streams.stream().map(StreamRecord::key).toList();
+        if (!keys.isEmpty()) {
+            reconciler.review(keys);
+            groups.reviewReads(streams);
+            keys.forEach(awaited::update);
+            keys.forEach(this::updateCaptured);
+            heartbeat.run();
+        }
+        if (account != null) {
+            partitions.review(List.of(account));
+        }
+    }
+
     /** Called when this server's own heartbeat was recorded: even a short term of its own ends a leaderless period. */
     void noteLeaders() {
         elections.noteLeaders();

@@ -37,6 +37,7 @@ import dev.natsbroker.broker.vitals.PeerClocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +196,14 @@ public final class ClusterNode {
         if (member != null) {
             report(member, false);
             member.reviewStreams();
+        }
+    }
+
+    /** The same for some accounts. */
+    public void accountsChanged(Collection<String> names) {
+        ClusterMember present = member;
+        if (present != null) {
+            names.forEach(present::reviewAccount);
         }
     }
 

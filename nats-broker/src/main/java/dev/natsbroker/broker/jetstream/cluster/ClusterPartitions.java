@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.partition.PartitionHost;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -15,9 +16,13 @@ import java.util.List;
 record ClusterPartitions(ClusterContext cluster, StreamOwners streamOwners, Elections elections) {
     /** Called when the servers, the accounts or the catalog may have changed. */
     void review() {
+        review(cluster.engine().accounts());
+    }
+
+    void review(Collection<JetStreamAccount> accounts) {
         boolean mayRoute =
                 streamOwners.local().isServing() && cluster.catalog().canRouteToPartitions(cluster.livePeers());
-        for (JetStreamAccount account : cluster.engine().accounts()) {
+        for (JetStreamAccount account : accounts) {
             if (account.core().partitionGroups() == null) { // other servers may route before this one does
                 hostOf(account).nameGroups();
             }

@@ -328,7 +328,11 @@ final class Groups {
 
     /** Called when accounts may have been added, removed or replaced. */
     void reviewReads() {
-        cluster.catalog().streams().stream()
+        reviewReads(cluster.catalog().streams());
+    }
+
+    void reviewReads(List<StreamRecord> streams) {
+        streams.stream()
                 .filter(stream -> !Objects.equals(readsOf(stream), offered.get(stream.key())))
                 .forEach(stream -> offerReads(stream.key()));
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server.accounts;
 
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.server.service.Environment;
@@ -53,6 +54,15 @@ public final class AccountService implements Service {
         return () -> {
             setup.apply(next.options());
             sharing.apply(next.options());
+        };
+    }
+
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        setup.requireUsable(next.options(), change.accounts());
+        return () -> {
+            setup.apply(next.options(), change.accounts());
+            sharing.apply(next.options(), change.importers());
         };
     }
 }

@@ -9,8 +9,10 @@ import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the accounts in line with the options. */
@@ -34,33 +36,45 @@ final class AccountSetup {
         return accounts;
     }
 
+    /** The same for some accounts. */
+    void requireUsable(BrokerOptions options, Collection<String> names) {
+        names.stream()
+                .flatMap(name -> Stream.ofNullable(options.accounts().get(name)))
+                .forEach(account -> tableOf(account.mappings(), options, random));
+    }
+
     /** Applies the limits and mappings, which are already validated, and removes accounts that are gone. */
     void apply(BrokerOptions options) {
-        accounts.defaultAccount()
-                .configure(
-                        AccountLimits.NONE,
-                        tableOf(withDomain(options, Account.DEFAULT_NAME, options.mappings()), options, random));
-        for (AccountOptions account : options.accounts().values()) {
-            Account configured = accounts.require(account.name());
-            configured.tracing(account.tracing());
-            // In the system account the header names the account that a request is served for.
-            configured.verifySenders(configured.isSystem() ? List.of() : account.verifiedSender());
-            configured.configure(
-                    account.limits(),
-                    tableOf(withDomain(options, account.name(), account.mappings()), options, random));
-        }
-        Account system = accounts.systemAccount();
-        if (system != null && !options.accounts().containsKey(system.name())) {
-            system.configure(AccountLimits.NONE, tableOf(DomainMappings.of(options, system.name()), options, random));
-        }
-        for (Account known : accounts.all()) {
-            known.aliases().ofDomains(DomainMappings.domainsOf(options, known.name()));
-            boolean kept = known == accounts.defaultAccount()
-                    || known.isSystem()
-                    || options.accounts().containsKey(known.name());
-            if (!kept) {
-                accounts.remove(known.name());
+        apply(options, accounts.namesWith(options.accounts().keySet()));
+    }
+
+    /** The same for some accounts. */
+    void apply(BrokerOptions options, Collection<String> names) {
+        for (String name : names) {
+            AccountOptions configured = options.accounts().get(name);
+            Account known = configured == null ? accounts.find(name) : accounts.require(name);
+            if (known != null) {
+                configure(known, configured, options);
+                known.aliases().ofDomains(DomainMappings.domainsOf(options, name));
             }
+        }
+    }
+
+    private void configure(Account account, @Nullable AccountOptions configured, BrokerOptions options) {
+        String name = account.name();
+        if (configured != null) {
+            account.tracing(configured.tracing());
+            // In the system account the header names the account that a request is served for.
+            account.verifySenders(account.isSystem() ? List.of() : configured.verifiedSender());
+            account.configure(
+                    configured.limits(), tableOf(withDomain(options, name, configured.mappings()), options, random));
+        } else if (account == accounts.defaultAccount()) {
+            account.configure(
+                    AccountLimits.NONE, tableOf(withDomain(options, name, options.mappings()), options, random));
+        } else if (account.isSystem()) {
+            account.configure(AccountLimits.NONE, tableOf(DomainMappings.of(options, name), options, random));
+        } else {
+            accounts.remove(name);
         }
     }
 

@@ -29,12 +29,14 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the accounts according to their imports and exports. Used by one thread at a time. */
@@ -43,7 +45,8 @@ final class Sharing {
     private static final String JETSTREAM_API = "$JS.API.>";
 
     /** The current imports of one account. */
-    private record Installed(List<ImportOptions> imports, List<ExportOptions> exports, List<Subscription> services) {}
+    private record Installed(
+            Account account, List<ImportOptions> imports, List<ExportOptions> exports, List<Subscription> services) {}
 
     private final Accounts accounts;
     private final BrokerClock clock;
@@ -54,9 +57,9 @@ final class Sharing {
     private final ControlLane control;
     private final RequestInfo responders;
     private final @Nullable SharedLatency sharedLatency;
-    private final Map<Account, Installed> installed = new HashMap<>();
-    private final Map<Account, Subscription> jetStreamOfOthers = new HashMap<>();
-    private final Map<Account, ServiceResponses> responses = new HashMap<>();
+    private final Map<String, Installed> installed = new HashMap<>();
+    private final Map<Account, Subscription> jetStreamOfOthers;
+    private final Map<Account, ServiceResponses> responses;
 
     /** @param clusterName the name of the server's cluster; null if it is standalone */
     Sharing(
@@ -70,6 +73,8 @@ final class Sharing {
             ControlLane control) {
         this.control = control;
         this.accounts = accounts;
+        this.jetStreamOfOthers = accounts.newTable();
+        this.responses = accounts.newTable();
         this.clock = clock;
         this.log = log;
         this.random = random;
@@ -85,26 +90,41 @@ final class Sharing {
 
     /** Applies validated options. Clients stay connected, and unchanged imports continue without interruption. */
     void apply(BrokerOptions options) {
+        apply(options, accounts.namesWith(installed.keySet()));
+    }
+
+    /** The same for the imports of some accounts, which may have been removed. */
+    void apply(BrokerOptions options, Collection<String> names) {
         Map<String, AccountOptions> byName = options.accounts();
-        installed.keySet().stream()
-                .filter(account -> !byName.containsKey(account.name()))
-                .toList()
-                .forEach(gone -> install(gone, AccountOptions.of(gone.name()), byName));
-        byName.values().forEach(account -> install(accounts.require(account.name()), account, byName));
-        if (sharedLatency != null) {
-            byName.values()
-                    .forEach(account -> sharedLatency.configure(
-                            accounts.require(account.name()),
-                            account.exports().stream().anyMatch(export -> export.latency() != null)));
+        for (String name : names) {
+            Installed before = installed.get(name);
+            if (before != null && !byName.containsKey(name)) {
+                install(before.account(), AccountOptions.of(name), byName);
+            }
         }
-        shareJetStreamOfOthers(options);
-        responses.keySet().removeIf(Account::isRemoved);
+        List<Account> present = names.stream()
+                .flatMap(name -> Stream.ofNullable(accounts.find(name)))
+                .toList();
+        for (Account account : present) {
+            AccountOptions configured = byName.get(account.name());
+            if (configured != null) {
+                install(account, configured, byName);
+                measureLatency(account, configured);
+            }
+        }
+        shareJetStreamOfOthers(options, present);
         // The other servers of a hub may have leaf nodes that this one has not.
         boolean isOfLargerHub = options.leafNodes().port() != 0
                 && (options.cluster().enabled() || options.gateway().enabled());
         boolean hasUnknownStreams =
                 isOfLargerHub || !options.leafNodes().remotes().isEmpty() || usesJetStreamOfOthers(options);
-        accounts.all().forEach(account -> account.captured().partial(hasUnknownStreams));
+        present.forEach(account -> account.captured().partial(hasUnknownStreams));
+    }
+
+    private void measureLatency(Account account, AccountOptions options) {
+        if (sharedLatency != null) {
+            sharedLatency.configure(account, options.exports().stream().anyMatch(export -> export.latency() != null));
+        }
     }
 
     private static boolean usesJetStreamOfOthers(BrokerOptions options) {
@@ -116,13 +136,12 @@ final class Sharing {
      * On a server without JetStream, forwards JetStream requests to the servers of the cluster that have it. If those are nats-servers, they
      * subscribe in the system account.
      */
-    private void shareJetStreamOfOthers(BrokerOptions options) {
+    private void shareJetStreamOfOthers(BrokerOptions options, List<Account> importers) {
         Account system = accounts.systemAccount();
         if (system == null || !usesJetStreamOfOthers(options)) {
             return;
         }
-        jetStreamOfOthers.keySet().retainAll(accounts.all());
-        for (Account account : accounts.all()) {
+        for (Account account : importers) {
             if (!account.isSystem()) {
                 jetStreamOfOthers.computeIfAbsent(account, importer -> {
                     ImportOptions api = new ImportOptions(
@@ -144,7 +163,7 @@ final class Sharing {
         List<ExportOptions> exports = options.imports().stream()
                 .map(imported -> exportOf(imported, byName))
                 .toList();
-        Installed before = installed.get(account);
+        Installed before = installed.get(account.name());
         if (before == null && options.imports().isEmpty()
                 || before != null
                         && before.imports().equals(options.imports())
@@ -174,9 +193,9 @@ final class Sharing {
             before.services().forEach(account.interest()::remove);
         }
         if (options.imports().isEmpty()) {
-            installed.remove(account);
+            installed.remove(account.name());
         } else {
-            installed.put(account, new Installed(options.imports(), exports, services));
+            installed.put(account.name(), new Installed(account, options.imports(), exports, services));
         }
     }
 
@@ -219,10 +238,10 @@ final class Sharing {
                         () -> task.accept(control.publishers().router())));
     }
 
-    /** The export that allows an import; there is one, because the options are valid. */
+    /** The export that allows an import; there is one, because the options are valid. Without its accounts, which do not concern this importer. */
     private static ExportOptions exportOf(ImportOptions imported, Map<String, AccountOptions> byName) {
         AccountOptions exporter = byName.get(imported.account());
         ExportOptions export = exporter == null ? null : ExportLookup.find(exporter.exports(), imported);
-        return export == null ? ExportOptions.service(imported.subject()) : export;
+        return export == null ? ExportOptions.service(imported.subject()) : export.withAccounts(List.of());
     }
 }

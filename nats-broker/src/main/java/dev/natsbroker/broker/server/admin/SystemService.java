@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.server.admin;
 
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.monitoring.SharedPages;
 import dev.natsbroker.broker.runtime.FairExecutor;
 import dev.natsbroker.broker.server.service.ControlLane;
@@ -51,6 +52,11 @@ public final class SystemService implements Service {
     @Override
     public Runnable prepareReload(ServerConfiguration next) {
         return services::reload;
+    }
+
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        return () -> services.serveAccounts(change.accounts());
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.server.auth;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.auth.JwtValidity;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.ExpiringJwts;
 import dev.natsbroker.broker.jwt.OperatorMode;
@@ -14,10 +15,12 @@ import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.system.Administration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the rules that authenticate connections, and has the accounts of operator mode reloaded when they change. Thread-safe to read. */
@@ -25,27 +28,32 @@ public final class AuthService implements Service {
     private final LoginServices logins;
     private final Disk disk;
     private final BrokerClock clock;
-    private final Runnable reloadAccounts;
+    private final Consumer<Collection<String>> reloadAccounts;
     private final AccountRenewal renewal;
     private volatile ServerConfiguration inForce;
 
-    /** @param reloadAccounts reloads the current options, and with them the JWTs of the accounts */
+    /** @param reloadAccounts applies the present JWTs of these accounts, and what time has changed in any account */
     public AuthService(
             ServerConfiguration initial,
             LoginServices logins,
             Environment environment,
             ControlLane control,
-            Runnable reloadAccounts) {
+            Consumer<Collection<String>> reloadAccounts) {
         this.inForce = initial;
         this.logins = logins;
         this.disk = environment.disk();
         this.clock = environment.clock();
         this.reloadAccounts = reloadAccounts;
-        this.renewal = new AccountRenewal(environment, control, reloadAccounts);
+        this.renewal = new AccountRenewal(environment, control, this::renew, this::changesAt);
         AccountResolver resolver = logins.resolver();
         if (resolver != null) {
             resolver.connect(renewal.worker(), reloadAccounts, () -> Objects.requireNonNull(inForce.operator()));
         }
+    }
+
+    /** The configuration in effect. */
+    public ServerConfiguration configuration() {
+        return inForce;
     }
 
     /** The current rules. */
@@ -93,7 +101,7 @@ public final class AuthService implements Service {
 
     @Override
     public void start() {
-        scheduleRenewal();
+        renewal.schedule();
     }
 
     @Override
@@ -102,12 +110,21 @@ public final class AuthService implements Service {
         return () -> {
             resolverChange.run();
             inForce = next;
-            scheduleRenewal();
+            renewal.schedule();
         };
     }
 
-    private void scheduleRenewal() {
-        renewal.expectAt(operatorMode().map(OperatorMode::changesAt).orElse(0L));
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        return prepareReload(next);
+    }
+
+    private void renew() {
+        reloadAccounts.accept(List.of());
+    }
+
+    private long changesAt() {
+        return operatorMode().map(OperatorMode::changesAt).orElse(0L);
     }
 
     /** Its threads exist before the other services open, so they must be stopped even if one of those fails. */

@@ -30,9 +30,11 @@ import dev.natsbroker.broker.transport.HttpFetcher;
 import dev.natsbroker.broker.transport.TlsDialer;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -155,10 +157,10 @@ public record LoginServices(
     /**
      * The accounts that requests may change; null without operators.
      *
-     * @param renew reads them again
+     * @param renew reads some of them again
      */
     @Nullable
-    AccountRegistry registry(Supplier<OperatorOptions> inForce, Disk disk, Runnable renew) {
+    AccountRegistry registry(Supplier<OperatorOptions> inForce, Disk disk, Consumer<Collection<String>> renew) {
         OperatorOptions operator = inForce.get();
         ResolverOptions folder = operator.resolver();
         if (folder == null || operator.accountUrl() != null || operator.asksServers()) {

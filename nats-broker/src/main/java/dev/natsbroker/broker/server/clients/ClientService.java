@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.connection.ClientSettings;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.server.service.Part;
@@ -72,6 +73,11 @@ public final class ClientService implements Service {
     @Override
     public Runnable prepareReload(ServerConfiguration next) {
         return this::publish;
+    }
+
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        return () -> change.accounts().forEach(view.clients()::refresh);
     }
 
     @Override

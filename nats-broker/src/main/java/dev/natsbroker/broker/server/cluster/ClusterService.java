@@ -28,6 +28,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -253,6 +254,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         }
         changes.add(leafNodes.prepare(options));
         return () -> changes.forEach(Runnable::run);
+    }
+
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        return () -> leafNodes.accountsChanged(change.accounts());
     }
 
     /** Called after a reload of the configuration, but not after an update of an account. */

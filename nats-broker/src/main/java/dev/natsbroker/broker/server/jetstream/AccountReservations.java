@@ -5,9 +5,10 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.math.BigInteger;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,12 @@ final class AccountReservations {
 
     /** The limits that were last reported as too large, by account. */
     private final Map<String, JetStreamAccountOptions> reported = new HashMap<>();
+
+    /** The limits that the accounts have got, and their sums, which may exceed a long. */
+    private final Map<String, JetStreamAccountOptions> held = new HashMap<>();
+
+    private BigInteger memoryBytes = BigInteger.ZERO;
+    private BigInteger fileBytes = BigInteger.ZERO;
 
     /** @param areOfTokens whether limits come from JWTs. Those in the configuration file are the server's own, and only get a warning. */
     AccountReservations(JetStream engine, ServerLog log, boolean areOfTokens) {
@@ -39,6 +46,7 @@ final class AccountReservations {
         String shortage = ofFiles == null ? shortage(present, wanted, true) : ofFiles;
         if (shortage == null) {
             reported.remove(account);
+            hold(account, wanted);
             return wanted;
         }
         // The default for memory follows the heap, which is far less than what nats-server has on the same machine.
@@ -48,28 +56,46 @@ final class AccountReservations {
         if (!wanted.equals(reported.put(account, wanted))) {
             report(account, shortage, isGranted, present != null);
         }
+        hold(account, isGranted ? wanted : present);
         return isGranted ? wanted : present;
+    }
+
+    /** Called when an account has lost JetStream, or was removed. */
+    void release(String account) {
+        reported.remove(account);
+        hold(account, null);
+    }
+
+    /** The accounts whose limits did not fit; they may when another account has given up storage. */
+    List<String> refused() {
+        return List.copyOf(reported.keySet());
+    }
+
+    private void hold(String account, @Nullable JetStreamAccountOptions limits) {
+        JetStreamAccountOptions before = limits == null ? held.remove(account) : held.put(account, limits);
+        memoryBytes = memoryBytes.add(BigInteger.valueOf(sizeOf(limits, true) - sizeOf(before, true)));
+        fileBytes = fileBytes.add(BigInteger.valueOf(sizeOf(limits, false) - sizeOf(before, false)));
+    }
+
+    private static long sizeOf(@Nullable JetStreamAccountOptions limits, boolean memory) {
+        return limits == null ? 0 : Math.max(0, memory ? limits.maxMemoryBytes() : limits.maxFileBytes());
     }
 
     private @Nullable String shortage(
             @Nullable JetStreamAccountOptions present, JetStreamAccountOptions wanted, boolean memory) {
-        ToLongFunction<JetStreamAccountOptions> size =
-                limits -> Math.max(0, memory ? limits.maxMemoryBytes() : limits.maxFileBytes());
-        long own = present == null ? 0 : size.applyAsLong(present);
+        long own = sizeOf(present, memory);
         long max = engine.usage().max(memory);
-        if (max < 0 || size.applyAsLong(wanted) <= own) {
+        if (max < 0 || sizeOf(wanted, memory) <= own) {
             return null;
         }
-        double ofAll = engine.accounts().stream()
-                .mapToDouble(each -> size.applyAsLong(each.resources().limits()))
-                .sum(); // may exceed a long
+        double ofAll = (memory ? memoryBytes : fileBytes).doubleValue();
         long left = (long) Math.max(0, max - (ofAll - own));
-        return size.applyAsLong(wanted) <= left
+        return sizeOf(wanted, memory) <= left
                 ? null
                 : "insufficient %s resources available: its limit is %s bytes, and the other accounts leave %s of %s"
                         .formatted(
                                 memory ? "memory" : "storage",
-                                size.applyAsLong(wanted),
+                                sizeOf(wanted, memory),
                                 left,
                                 memory ? "max_memory_store" : "max_file_store");
     }

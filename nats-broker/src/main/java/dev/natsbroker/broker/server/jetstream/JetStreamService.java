@@ -23,6 +23,7 @@ import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.Takeover;
+import dev.natsbroker.broker.jwt.AccountChange;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.RelocatableHost;
 import dev.natsbroker.broker.link.LanePublisher;
@@ -46,12 +47,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** JetStream within a broker: the engine, the API, and the accounts that are served. */
@@ -268,13 +272,60 @@ public final class JetStreamService implements JetStreamView, Service {
         return () -> apply(next.options());
     }
 
+    @Override
+    public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
+        return () -> apply(next.options(), change.accounts());
+    }
+
     /** Serves the accounts according to the options; waits until their stored streams accept messages, or have stopped. */
     private void apply(BrokerOptions options) {
         engine.reconfigure(defaultStore.in(options.jetStream()));
-        disableAccountsWithoutJetStream(options);
+        disableAccountsWithoutJetStream(options, engine.accounts());
         control.execute(api::stopServingRemoved);
+        serve(options, accounts.all());
+        inCluster(ClusterNode::accountsChanged);
+    }
+
+    /** The same for some accounts. */
+    private void apply(BrokerOptions options, Set<String> changed) {
+        Set<String> names = new LinkedHashSet<>(changed);
+        // The default account has JetStream only while there is no other.
+        if ((options.jetStreamOf(Account.DEFAULT_NAME) == null) != (engine.account(Account.DEFAULT_NAME) == null)) {
+            names.add(Account.DEFAULT_NAME);
+        }
+        List<JetStreamAccount> known = names.stream()
+                .flatMap(name -> Stream.ofNullable(engine.account(name)))
+                .toList();
+        boolean mayFreeStorage =
+                known.stream().anyMatch(each -> !each.resources().limits().equals(options.jetStreamOf(each.name())));
+        disableAccountsWithoutJetStream(options, known);
+        names.stream()
+                .filter(name -> accounts.find(name) == null)
+                .forEach(name -> control.execute(() -> stopServing(name)));
+        serve(options, find(names));
+        AccountReservations reserved = reservations;
+        if (reserved != null && mayFreeStorage) {
+            serve(options, find(control.ask(reserved::refused).join()));
+        }
+        inCluster(member -> member.accountsChanged(names));
+    }
+
+    private void stopServing(String account) {
+        api.stopServing(account);
+        if (reservations != null) {
+            reservations.release(account);
+        }
+    }
+
+    private List<Account> find(Collection<String> names) {
+        return names.stream()
+                .flatMap(name -> Stream.ofNullable(accounts.find(name)))
+                .toList();
+    }
+
+    private void serve(BrokerOptions options, Collection<Account> some) {
         List<CompletableFuture<?>> serving = new ArrayList<>();
-        for (Account account : withStoredStreamsFirst()) {
+        for (Account account : withStoredStreamsFirst(some)) {
             JetStreamAccountOptions limits = options.jetStreamOf(account.name());
             if (limits == null && options.jetStream().defaultDomains().containsKey(account.name())) {
                 serving.add(control.ask(() -> leaveToDefaultDomain(account)));
@@ -284,15 +335,15 @@ public final class JetStreamService implements JetStreamView, Service {
         }
         CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
         takeover.review();
-        if (node != null) {
-            control.execute(node::accountsChanged);
-        }
     }
 
     /** They are served in any case, so their limits reserve the storage first. */
-    private List<Account> withStoredStreamsFirst() {
+    private Collection<Account> withStoredStreamsFirst(Collection<Account> some) {
+        if (some.size() <= 1) {
+            return some;
+        }
         Collection<String> stored = engine.waitingAccounts();
-        return accounts.all().stream()
+        return some.stream()
                 .sorted(Comparator.comparing(account -> !stored.contains(account.name())))
                 .toList();
     }
@@ -303,8 +354,8 @@ public final class JetStreamService implements JetStreamView, Service {
         return true;
     }
 
-    private void disableAccountsWithoutJetStream(BrokerOptions options) {
-        CompletableFuture.allOf(engine.accounts().stream()
+    private void disableAccountsWithoutJetStream(BrokerOptions options, Collection<JetStreamAccount> some) {
+        CompletableFuture.allOf(some.stream()
                         .filter(known -> accounts.find(known.name()) != known.core()
                                 || options.jetStreamOf(known.name()) == null)
                         .map(known -> control.submit(() -> disable(known)))
@@ -317,6 +368,9 @@ public final class JetStreamService implements JetStreamView, Service {
             api.serveWithout(account.core());
         } else {
             api.stopServing(account.name());
+        }
+        if (reservations != null) {
+            reservations.release(account.name());
         }
         return engine.disable(account);
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.server.service;
 
+import dev.natsbroker.broker.jwt.AccountChange;
+
 /**
  * A port or feature of a running broker. A service is opened by its constructor or factory, which binds its ports and recovers its state, and
  * then goes through these steps together with the others, in the order of opening unless a step says otherwise. The broker calls one step at a
@@ -17,6 +19,14 @@ public interface Service {
      * @throws IllegalArgumentException to reject the reload
      */
     default Runnable prepareReload(ServerConfiguration next) {
+        return () -> {};
+    }
+
+    /**
+     * Like {@link #prepareReload}, when only some accounts of operator mode have changed. Its cost must not depend on the other accounts and
+     * their connections.
+     */
+    default Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
         return () -> {};
     }
 
