@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Timers;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,9 @@ public final class Authentication {
     /** The {@linkplain ConnectionAdmission#version version} of the admission. */
     private @Nullable Object lastAsked;
 
-    private @Nullable Runnable unregister;
+    /** Under which it is among the {@link AdmittedPeers}. */
+    private List<String> accounts = List.of();
+
     /** The only result that counts; a later request, or closing the connection, invalidates earlier ones. */
     private @Nullable CompletableFuture<AuthResult> awaited;
 
@@ -147,8 +150,7 @@ public final class Authentication {
         }
         UserIdentity user = ((AuthResult.Accepted) result).identity();
         // Before the comparison: a concurrent change of an account either finds this peer, or is noticed here.
-        unregister();
-        unregister = inForce.get().register(peer, user);
+        dependOn(inForce.get().accountsOf(peer, user));
         if (lastAsked != inForce.get().version()) {
             askAgain(user); // the result is based on outdated rules
             return;
@@ -163,10 +165,10 @@ public final class Authentication {
         }
     }
 
-    private void unregister() {
-        if (unregister != null) {
-            unregister.run();
-            unregister = null;
+    private void dependOn(List<String> present) {
+        if (!present.equals(accounts)) {
+            inForce.get().peers().move(peer, accounts, present);
+            accounts = present;
         }
     }
 
@@ -195,7 +197,7 @@ public final class Authentication {
     /** Called when the connection has closed; late results are discarded. */
     public void end() {
         hasEnded = true;
-        unregister();
+        dependOn(List.of());
         isLoggingIn = false;
         awaited = null;
         timers.cancel(expiry);

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.message.UserGrant;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +30,27 @@ public final class ConnectionAdmission {
     private final AdmittedPeers peers;
     private final Object version = new Object();
 
+    /** Creates an admission that no server uses, as in a check of the configuration. */
+    public ConnectionAdmission(
+            BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, LoginChecks checks) {
+        this(options, delegation, checks, new AdmittedPeers());
+    }
+
     /**
      * Creates the admission for all ports.
      *
+     * @param peers the same for the lifetime of a server
      * @param delegation wraps the configured users of a port with the auth callout or the operator, if there is one
      * @throws IllegalArgumentException when permissions or the {@code no_auth_user} are invalid
      */
     public ConnectionAdmission(
-            BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, LoginChecks checks) {
+            BrokerOptions options,
+            Function<ConfiguredAuthenticator, Authenticator> delegation,
+            LoginChecks checks,
+            AdmittedPeers peers) {
         this.proxies = new TrustedProxies(options.listen().trustedProxies());
         this.checks = checks;
-        this.peers = new AdmittedPeers();
+        this.peers = peers;
         PortPolicies policies = new PortPolicies(options);
         for (PortPolicy policy : policies.all()) {
             ports.put(policy.type(), newPort(policy, delegation));
@@ -60,7 +69,7 @@ public final class ConnectionAdmission {
         this.consoleRequiresSecret = before.consoleRequiresSecret;
     }
 
-    /** The same rules with other account JWTs. Only the {@linkplain #peersOf peers of the changed accounts} have to be checked again. */
+    /** The same rules with other account JWTs. Only the {@link #peers} of the changed accounts have to be checked again. */
     public ConnectionAdmission withAccounts(Function<ConfiguredAuthenticator, Authenticator> delegation) {
         return new ConnectionAdmission(this, delegation);
     }
@@ -70,19 +79,14 @@ public final class ConnectionAdmission {
         return version;
     }
 
-    /** Adds a peer to the {@linkplain #peersOf peers} of the accounts that it depends on; returns the action that removes it, or null if there are none. */
-    @Nullable
-    Runnable register(Authentication.Peer peer, UserIdentity user) {
-        List<String> accounts = portOf(peer.credentials()).authenticator().accountsOf(user);
-        return accounts.isEmpty() ? null : peers.add(peer, accounts);
+    /** See {@link Authenticator#accountsOf}. */
+    List<String> accountsOf(Authentication.Peer peer, UserIdentity user) {
+        return portOf(peer.credentials()).authenticator().accountsOf(user);
     }
 
-    /**
-     * The peers that a change of this account's JWT may affect. One that has not been checked since the last reload is missing, but its check is
-     * already due.
-     */
-    public Collection<Authentication.Peer> peersOf(String account) {
-        return peers.of(account);
+    /** The admitted peers, by the accounts that they depend on. */
+    public AdmittedPeers peers() {
+        return peers;
     }
 
     private Port newPort(PortPolicy policy, Function<ConfiguredAuthenticator, Authenticator> delegation) {

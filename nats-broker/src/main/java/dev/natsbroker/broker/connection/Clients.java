@@ -134,7 +134,7 @@ public final class Clients {
 
     /** Makes the clients that depend on the JWT of this account apply it, on their own loops. */
     public void refresh(String name) {
-        List<ClientConnection> affected = admission.get().peersOf(name).stream()
+        List<ClientConnection> affected = admission.get().peers().of(name).stream()
                 .flatMap(peer -> peer instanceof Login login ? Stream.of(login.connection()) : Stream.empty())
                 .toList();
         affected.forEach(client -> client.loop().run(client::settingsChanged));

@@ -110,7 +110,7 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
             return new AccountChange(this, Set.of(), Set.of());
         }
         OperatorMode next = with(set.finish(), hasSystemToken);
-        if (system != null && !next.options.accounts().containsKey(system)) {
+        if (isSystemNamed && !next.options.accounts().containsKey(system)) {
             next.options.validate(); // of all rules, a JWT can break only this one: the system account has to exist
         }
         set.changed().stream()

@@ -143,6 +143,9 @@ public final class StoredAccounts implements AccountRegistry {
 
     /** Applies the JWTs that fit within the limit; returns their number. If the disk fails, those that were saved until then are applied. */
     private int save(Map<String, String> tokens) throws IOException {
+        if (limit > 0 && counted().size() >= limit && !counted().containsAll(tokens.keySet())) {
+            countAgain(); // before a refusal: an administrator may have removed files
+        }
         Map<String, @Nullable String> before = new HashMap<>();
         try {
             for (Map.Entry<String, String> token : tokens.entrySet()) {
@@ -160,11 +163,8 @@ public final class StoredAccounts implements AccountRegistry {
 
     /** Returns whether the account is within the limit, and counts it if so. */
     private boolean reserve(String account) throws IOException {
-        if (limit == 0 || counted().contains(account)) {
+        if (limit == 0) {
             return true;
-        }
-        if (counted().size() >= limit) {
-            countAgain(); // an administrator may have removed files
         }
         Set<String> accounts = counted();
         if (accounts.size() < limit) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.server;
 
+import dev.natsbroker.broker.auth.AdmittedPeers;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
@@ -75,7 +76,8 @@ final class ConfigurationCheck {
                         users -> byJwt == null
                                 ? withCallout(users, options, callouts)
                                 : withOperator(users, byJwt, clock),
-                        checks),
+                        checks,
+                        logins == null ? new AdmittedPeers() : logins.peers()),
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),

@@ -203,7 +203,7 @@ public final class LeafNodes implements AutoCloseable {
     /** Applies the changed JWTs of these accounts to their connections and remotes. */
     public void accountsChanged(Set<String> names) {
         for (String name : names) {
-            for (Authentication.Peer peer : admission.get().peersOf(name)) {
+            for (Authentication.Peer peer : admission.get().peers().of(name)) {
                 if (peer instanceof LeafNode node) {
                     refresh(node);
                 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.server.auth;
 
+import dev.natsbroker.broker.auth.AdmittedPeers;
 import dev.natsbroker.broker.auth.CurveKey;
 import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.auth.NKey;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param requests sends requests to services that clients provide
  * @param callouts the server's side of auth callouts; null if it uses none
  * @param tokens parses and verifies JWTs
+ * @param peers the connections by the accounts that they depend on
  * @param resolver looks up accounts that the server does not know; null if there is none
  */
 public record LoginServices(
@@ -57,6 +59,7 @@ public record LoginServices(
         ServerRequests requests,
         @Nullable CalloutServer callouts,
         VerifiedTokens tokens,
+        AdmittedPeers peers,
         @Nullable AccountResolver resolver) {
     /** @param cluster the name of the server's cluster; null if it is standalone */
     public static LoginServices of(BrokerOptions given, Environment environment, Supplier<@Nullable String> cluster) {
@@ -79,6 +82,7 @@ public record LoginServices(
                     requests,
                     null,
                     new VerifiedTokens(),
+                    new AdmittedPeers(),
                     null);
         }
         NKey key = NKey.generate(NKey.Type.SERVER, random);
@@ -99,6 +103,7 @@ public record LoginServices(
                         checks,
                         new CalloutQueue(clock, checks.signatures())),
                 new VerifiedTokens(),
+                new AdmittedPeers(),
                 resolver(given, requests, clock, environment.log()));
     }
 
