@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
@@ -196,6 +197,22 @@ class OperatorCalloutTest {
             client.expect("PONG\r\n");
 
             server.reload(isRevoked ? conf(SENTINEL, ALLOWED) : conf(REVOKED, OTHER));
+
+            assertThat(client.readLine()).isEqualTo("-ERR 'Authorization Violation'");
+        }
+    }
+
+    @Test
+    void shouldCloseTheClientsOfAnotherAccountWhenTheAskedOneIsPushed() {
+        assumeFalse(TestServer.isReference(), "this guard is our own");
+        try (RawClient client = connect();
+                JetStreamWire system = new JetStreamWire(server, jwt(Tokens.user(SYSTEM, SERVICE, "", BEARER)))) {
+            answer(ASKING, ALLOWED, UNLIMITED);
+            client.expect("PONG\r\n");
+
+            system.ask(
+                    "$SYS.REQ.ACCOUNT." + ASKING.publicKey() + ".CLAIMS.UPDATE",
+                    Tokens.account(OPERATOR, ASKING, "", ""));
 
             assertThat(client.readLine()).isEqualTo("-ERR 'Authorization Violation'");
         }

@@ -57,6 +57,18 @@ class PromisedStorageTest {
     }
 
     @Test
+    void shouldGrantRefusedLimitsWhenAnotherAccountGivesUpStorage() {
+        assumeFalse(TestServer.isReference(), "nats-server does not answer such an account");
+        start("max_file_store: 10MB");
+        push(other, "disk_storage", 8);
+        push(shop, "disk_storage", 4);
+
+        push(other, "disk_storage", 6);
+
+        assertThat(info(shop).at("/limits/max_storage").asInt()).isEqualTo(4 * MB);
+    }
+
+    @Test
     void shouldServeStoredStreamsWhateverTheLimits() {
         assumeFalse(TestServer.isReference(), "nats-server does not");
         start("max_file_store: 100MB");
