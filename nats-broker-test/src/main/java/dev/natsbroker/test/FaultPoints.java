@@ -7,6 +7,7 @@ import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.util.ArrayList;
@@ -266,6 +267,11 @@ final class FaultPoints {
         @Override
         public long takeStallNanos() {
             return publisher.takeStallNanos();
+        }
+
+        @Override
+        public @Nullable PausableSender sendFor(@Nullable PausableSender sender) {
+            return publisher.sendFor(sender);
         }
     }
 }

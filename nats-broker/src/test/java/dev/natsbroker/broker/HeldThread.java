@@ -28,9 +28,13 @@ public final class HeldThread extends Machine {
     }
 
     public NatsBroker start(BrokerOptions options, BrokerClock clock) {
+        return startOn(this, options, clock, new Random(1));
+    }
+
+    static NatsBroker startOn(Machine machine, BrokerOptions options, BrokerClock clock, Random random) {
         BrokerRuntime runtime = new BrokerRuntime(
                 options,
-                new Environment(clock, new Random(1), new Slf4jLog(), Disk.system(), this, Interceptors.NONE),
+                new Environment(clock, random, new Slf4jLog(), Disk.system(), machine, Interceptors.NONE),
                 null);
         try {
             runtime.start(null);

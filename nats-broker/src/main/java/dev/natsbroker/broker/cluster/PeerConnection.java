@@ -9,6 +9,7 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.LinkBacklog;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -30,6 +31,7 @@ import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.vitals.LinkLosses;
 import dev.natsbroker.broker.websocket.FramePeer;
 import dev.natsbroker.broker.websocket.WebSocketUpgrade;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
@@ -51,6 +53,9 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private static final int NAME_SHOWN_MAX = 128;
     private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A server that sends this much between two PINGs probably has a backlog, in which its PONGs wait. */
+    private static final long BUSY_BYTES = 256 << 10;
+
     private final String kind;
     private final PeerHost host;
     private final InterestBudget interestBudget;
@@ -69,6 +74,10 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private LinkLosses.@Nullable Established established;
     private volatile String shownName = "";
     private volatile long lastReadNanos;
+    private ConnectionKind connectionKind = ConnectionKind.CLIENT;
+    private long readBytesSincePing;
+    private long writtenBytesAtPing;
+    private boolean isBacklogged;
 
     /**
      * Creates a connection.
@@ -207,7 +216,13 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     /** Marks the handshake as complete. */
     public void established(LinkLosses.Kind linkKind, String serverId, String serverName) {
+        connectionKind = switch (linkKind) {
+            case ROUTE -> ConnectionKind.ROUTE;
+            case GATEWAY -> ConnectionKind.GATEWAY;
+            case LEAFNODE -> ConnectionKind.LEAF;
+        };
         if (!isClosing()) {
+            link.leadToServer(connectionKind);
             established = host.statistics()
                     .losses()
                     .established(
@@ -230,6 +245,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public void channelRead(ChannelHandlerContext channel, Object received) {
         lastReadNanos = host.clock().nanoTime();
+        readBytesSincePing += ((ByteBuf) received).readableBytes();
         super.channelRead(channel, received);
     }
 
@@ -246,6 +262,20 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public boolean isWaiting() {
         return !session.isDecoding();
+    }
+
+    /**
+     * A pause delays all clients of the other server, so it is only for a link that would exhaust the memory. And it is only for messages that
+     * pass through this server. Responses and retries go back the way they came, where two servers could wait for each other.
+     */
+    @Override
+    public boolean waitsFor(LinkBacklog target) {
+        boolean passesThrough = switch (connectionKind) {
+            case ROUTE -> target.kind() == ConnectionKind.LEAF;
+            case GATEWAY -> target.kind() != ConnectionKind.GATEWAY;
+            default -> !link.has(target);
+        };
+        return passesThrough && target.isOverfull();
     }
 
     @Override
@@ -306,12 +336,22 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public boolean wasThrottled() {
-        return throttle.takeWasPaused();
+        return throttle.takeWasPaused() || inbound.awaitsLink();
+    }
+
+    @Override
+    public boolean isBacklogged() {
+        return isBacklogged;
     }
 
     @Override
     public void pingTimerFired() {
-        if (throttle.isPaused()) { // the PINGs of the other server are unread too, and it would close the connection
+        boolean isDraining = link.isBlocked() && link.writtenBytes() != writtenBytesAtPing;
+        isBacklogged = takeHasAwaitedLink() || isDraining || readBytesSincePing >= BUSY_BYTES;
+        writtenBytesAtPing = link.writtenBytes();
+        readBytesSincePing = 0;
+        // The PINGs of the other server are unread too, and it would close the connection.
+        if (throttle.isPaused() || inbound.awaitsLink()) {
             send(ControlLines.PONG);
             flush();
         }

@@ -397,7 +397,8 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
 
     @Override
     public boolean wasThrottled() {
-        return connection.throttle().takeWasPaused();
+        boolean hasAwaitedLink = connection.takeHasAwaitedLink();
+        return connection.throttle().takeWasPaused() || hasAwaitedLink;
     }
 
     @Override

@@ -1,18 +1,27 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.LinkBacklog;
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Durations;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Monitors the pending bytes of one peer: publishers are stalled as they grow, and the connection is closed beyond {@code max_pending}, when
- * they make no progress for {@code write_deadline}, or when memory runs low. Owned by the link's event loop, except for
- * {@link #hasSpace} and {@link #outOfMemory}.
+ * they make no progress for {@code write_deadline}, or when memory runs low. A link to another server is not closed at {@code max_pending},
+ * because it carries the messages of many clients: it grows until it is {@linkplain #isFull full}, and then its senders wait.
+ *
+ * <p>Owned by the link's event loop, except for {@link #hasSpace}, {@link #outOfMemory} and the methods of {@link LinkBacklog}.
  */
-final class Backlog {
+final class Backlog implements LinkBacklog {
     /** A peer with more pending bytes than this stalls its publishers briefly, so that queues stay in the CPU cache. */
     static final long SOFT_PENDING = 4L << 20;
+
+    /** With fewer bytes than this, a link to a server is not worth a look at the memory. */
+    private static final long HEALTHY_PENDING = 64L << 10;
 
     private static final long AMPLE_MAX_PENDING = 32L * ReadSize.BYTES_MAX;
     private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -21,14 +30,58 @@ final class Backlog {
     private final LinkOwner owner;
     private final OutboundQueue queue;
     private final OutboundMemory memory;
+    private final BrokerClock clock;
+    private volatile ConnectionKind kind = ConnectionKind.CLIENT;
+    private volatile boolean hasEnded;
+    private long sentBytesAtProgress;
+    private long progressNanos;
     private boolean isDeadlineArmed;
     private long sentBytesWhenArmed;
 
-    Backlog(OutboundLink link, LinkOwner owner, OutboundQueue queue) {
+    Backlog(OutboundLink link, LinkOwner owner, OutboundQueue queue, BrokerClock clock) {
         this.link = link;
         this.owner = owner;
         this.queue = queue;
         this.memory = link.loop().outboundMemory();
+        this.clock = clock;
+    }
+
+    /** The peer has logged in as a server. Until then it has the limits of a client. */
+    void leadToServer(ConnectionKind serverKind) {
+        long held = queue.heldBytes();
+        memory.changed(link, held, 0);
+        kind = serverKind;
+        memory.changed(link, 0, held);
+    }
+
+    boolean leadsToServer() {
+        return kind != ConnectionKind.CLIENT;
+    }
+
+    /** The connection accepts no more messages, so nobody has to wait for it. */
+    void end() {
+        hasEnded = true;
+    }
+
+    @Override
+    public ConnectionKind kind() {
+        return kind;
+    }
+
+    @Override
+    public boolean isFull() {
+        return isFullWith(0);
+    }
+
+    private boolean isFullWith(long stagedBytes) {
+        long unqueued = queue.inTransitBytes() + stagedBytes;
+        boolean isBehind = link.isBlocked() || unqueued >= SOFT_PENDING;
+        return isBehind && unqueued > memory.roomForServers() && !hasEnded;
+    }
+
+    @Override
+    public boolean isOverfull() {
+        return isFull() && queue.heldBytes() > Math.min(link.limits().maxPending(), memory.serversMax() / 2);
     }
 
     /**
@@ -39,7 +92,10 @@ final class Backlog {
         long pending = queue.pendingBytes() + stagedBytes;
         long expected = pending + queue.inTransitBytes();
         LinkLimits limits = link.limits();
-        if (expected < SOFT_PENDING && expected <= limits.maxPending()) {
+        if (expected >= HEALTHY_PENDING && leadsToServer()) {
+            return hasSpaceForServer(stagedBytes, expected, batch);
+        }
+        if (expected < SOFT_PENDING && (expected <= limits.maxPending() || leadsToServer())) {
             return true;
         }
         if (pending > limits.maxPending()) {
@@ -54,6 +110,22 @@ final class Backlog {
         return true;
     }
 
+    private boolean hasSpaceForServer(long stagedBytes, long expected, DeliveryBatch batch) {
+        PausableSender sender = batch.sender();
+        boolean isFull = isFullWith(stagedBytes);
+        if (sender != null && !sender.acceptsStalls()) {
+            return !isFull;
+        }
+        if (sender != null && isFull) {
+            sender.waitFor(this);
+        }
+        long maxPending = link.limits().maxPending();
+        if (expected >= SOFT_PENDING || expected > maxPending) {
+            batch.askToStall(expected > maxPending / 4 * 3 ? OutboundLink.LONG_STALL_NANOS : SOFT_STALL_NANOS);
+        }
+        return true;
+    }
+
     /** Whether the peer is so far from its limits that the largest reads of many publishers cannot reach them. */
     boolean isShort(long stagedBytes) {
         return queue.pendingBytes() + queue.inTransitBytes() + stagedBytes < SOFT_PENDING / 2
@@ -63,22 +135,30 @@ final class Backlog {
     /** Checks the backlog after a flush. */
     void flushed() {
         long pending = queue.pendingBytes();
-        if (pending > link.limits().maxPending()) {
+        if (pending > link.limits().maxPending() && !leadsToServer()) {
             cutOff(); // responses count too: a client may send PINGs without reading
         } else if (pending > 0) {
-            armDeadline();
+            noteProgress();
+            armDeadline(link.limits().writeDeadlineNanos());
             if (memory.isScarce()) {
                 memory.relieve();
             }
         }
     }
 
+    private void noteProgress() {
+        if (leadsToServer() && link.sentBytes() != sentBytesAtProgress) {
+            sentBytesAtProgress = link.sentBytes();
+            progressNanos = clock.nanoTime();
+        }
+    }
+
     /** Schedules a check at the deadline; called when bytes are pending. */
-    private void armDeadline() {
+    private void armDeadline(long delayNanos) {
         if (!isDeadlineArmed) {
             isDeadlineArmed = true;
             sentBytesWhenArmed = link.sentBytes();
-            link.loop().timers().after(link.limits().writeDeadlineNanos(), this::checkDeadline);
+            link.loop().timers().after(delayNanos, this::checkDeadline);
         }
     }
 
@@ -90,7 +170,10 @@ final class Backlog {
             return;
         }
         if (link.sentBytes() != sentBytesWhenArmed || !limits.closeAtWriteDeadline()) {
-            armDeadline();
+            noteProgress();
+            // Senders wait for a full link, so its deadline runs from its last progress, not from this check.
+            long idleNanos = leadsToServer() && isFull() ? clock.nanoTime() - progressNanos : 0;
+            armDeadline(Math.max(0, limits.writeDeadlineNanos() - idleNanos));
             return;
         }
         owner.slowConsumer(

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.message.AwaitedLinks;
+import dev.natsbroker.broker.message.LinkBacklog;
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.routing.ReadTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -12,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Passes the inbound bytes of one peer to its decoder. Suspends reading while the peer awaits an asynchronous decision or its
  * {@link Throttle}, or while a receiver of its messages is filling up. Owned by the peer's event loop.
  */
-public final class Inbound {
+public final class Inbound implements PausableSender {
+    private static final long FIRST_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     /** The connection that the bytes belong to. */
     public interface Reader {
         /**
@@ -34,6 +39,11 @@ public final class Inbound {
             return false;
         }
 
+        /** Whether reading has to wait for {@code link}, which has received messages of the peer. */
+        default boolean waitsFor(LinkBacklog link) {
+            return link.isFull();
+        }
+
         /** The peer was stalled for its receivers. */
         void stalled(long nanos);
 
@@ -49,6 +59,10 @@ public final class Inbound {
     /** The bytes after an operation that awaits a decision; decoded once the decision is made. */
     private @Nullable HeldInput heldBytes;
 
+    /** Null unless reading waits for a link to another server. */
+    private @Nullable AwaitedLinks awaited;
+
+    private boolean hasAwaitedLink;
     private boolean stalled;
     private boolean ended;
 
@@ -130,9 +144,11 @@ public final class Inbound {
     private int decodeWithOneTime(byte[] bytes, int from, int to, boolean hasMore) {
         ReadTime time = loop.router().time();
         time.beginRead();
+        PausableSender previous = loop.batch().sendFor(this);
         try {
             return reader.decode(bytes, from, to, hasMore);
         } finally {
+            loop.batch().sendFor(previous);
             time.endRead();
         }
     }
@@ -207,8 +223,53 @@ public final class Inbound {
         readAgain();
     }
 
+    @Override
+    public boolean acceptsStalls() {
+        return link.limits().stallFastProducers();
+    }
+
+    @Override
+    public void waitFor(LinkBacklog full) {
+        if (reader.isClosing() || !reader.waitsFor(full)) {
+            return;
+        }
+        if (awaited == null) {
+            awaited = new AwaitedLinks();
+            reader.stalled(OutboundLink.LONG_STALL_NANOS);
+            checkLinksAfter(FIRST_CHECK_NANOS);
+        }
+        awaited.waitFor(full);
+        setAutoRead(false);
+    }
+
+    /** Uses real time, because it waits for a socket. */
+    private void checkLinksAfter(long nanos) {
+        loop.eventLoop().schedule(() -> checkLinks(nanos), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void checkLinks(long waitedNanos) {
+        hasAwaitedLink = true;
+        if (awaited != null && !reader.isClosing() && acceptsStalls() && awaited.isWaiting(reader::waitsFor)) {
+            checkLinksAfter(Math.min(2 * waitedNanos, AwaitedLinks.CHECK_NANOS));
+        } else {
+            awaited = null;
+            readAgain();
+        }
+    }
+
+    /** Whether reading waits for a full link. */
+    public boolean awaitsLink() {
+        return awaited != null;
+    }
+
+    boolean takeHasAwaitedLink() {
+        boolean hasAwaited = hasAwaitedLink || awaited != null;
+        hasAwaitedLink = false;
+        return hasAwaited;
+    }
+
     private void readAgain() {
-        if (heldBytes == null && !stalled && !reader.isClosing()) {
+        if (heldBytes == null && !stalled && awaited == null && !reader.isClosing()) {
             setAutoRead(true);
         }
     }

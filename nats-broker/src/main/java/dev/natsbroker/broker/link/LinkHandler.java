@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
@@ -38,7 +39,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     @SuppressWarnings("this-escape") // the link and the throttle only keep the reference
     protected LinkHandler(LoopContext loop, LinkLimits limits, long id, BrokerClock clock) {
         this.loop = loop;
-        this.link = new OutboundLink(loop, this, limits);
+        this.link = new OutboundLink(loop, this, limits, clock);
         this.id = id;
         this.throttle = new Throttle(this, clock);
         this.start = Moment.now(clock);
@@ -170,12 +171,27 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         inbound().resume();
     }
 
+    /** Runs a step that publishes the peer's messages after their read, so that a full link still pauses the peer. */
+    public final void publishOutsideRead(Runnable step) {
+        PausableSender previous = loop.batch().sendFor(inbound());
+        try {
+            step.run();
+        } finally {
+            loop.batch().sendFor(previous);
+        }
+    }
+
+    /** Whether its input has waited for a full link at any time since the previous call, so that a sign of life may be unread. */
+    public final boolean takeHasAwaitedLink() {
+        return inbound().takeHasAwaitedLink();
+    }
+
     /** Continues decoding from a timer. As in a read, a failure closes this connection, and leaves the loop's other timers alone. */
     final void resumeDecodingAfter(@Nullable Runnable operation) {
         try {
             loop.crossLoop().receive();
             if (operation != null) {
-                operation.run();
+                publishOutsideRead(operation);
             }
             resumeDecoding();
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -27,8 +27,13 @@ public final class Liveness {
         /** The timer has fired; a PING may follow. */
         default void pingTimerFired() {}
 
-        /** Whether a rate limit has delayed its input since the previous call, so that a PONG may be unread. */
+        /** Whether a rate limit or a full link has delayed its input since the previous call, so that a PONG may be unread. */
         default boolean wasThrottled() {
+            return false;
+        }
+
+        /** Whether a backlog that makes progress may hold the PINGs or their PONGs. */
+        default boolean isBacklogged() {
             return false;
         }
 
@@ -111,7 +116,7 @@ public final class Liveness {
         if (target.wasThrottled()) {
             unanswered = 0;
         } else if (needsPing()) {
-            if (unanswered >= target.pingMax()) {
+            if (unanswered >= target.pingMax() && !target.isBacklogged()) {
                 target.closeAsStale();
                 return;
             }

@@ -26,6 +26,9 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     /** Bytes that are decoded at a time, and the usual {@linkplain ReadSize size of a read}. */
     public static final int READ_SIZE = 128 << 10;
 
+    /** Each publisher adds one more read to a full link before it pauses, and there can be thousands. */
+    private static final int SCARCE_READ_SIZE = 16 << 10;
+
     /** The fraction (1/n) of direct memory that may hold pending bytes for clients; the rest is for data in transit. */
     private static final int OUTBOUND_SHARE = 2;
 
@@ -90,9 +93,15 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
      */
     public static List<LoopContext> ofLoops(
             List<EventLoop> loops, BrokerClock clock, Supplier<RandomGenerator> random) {
+        return ofLoops(loops, clock, random, ProcessMemory.directMax());
+    }
+
+    /** The same with outbound buffers that are sized for {@code directMax} bytes of direct memory. */
+    public static List<LoopContext> ofLoops(
+            List<EventLoop> loops, BrokerClock clock, Supplier<RandomGenerator> random, long directMax) {
         LoopContext[] contexts = new LoopContext[loops.size()];
         PublishingThreads threads = new PublishingThreads(contexts);
-        OutboundMemory memory = new OutboundMemory(contexts.length, ProcessMemory.directMax() / OUTBOUND_SHARE);
+        OutboundMemory memory = new OutboundMemory(contexts.length, directMax / OUTBOUND_SHARE);
         for (int i = 0; i < contexts.length; i++) {
             contexts[i] = new LoopContext(loops.get(i), contexts, threads, memory, clock, random.get());
         }
@@ -236,6 +245,11 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
 
     OutboundMemory outboundMemory() {
         return outboundMemory;
+    }
+
+    /** The size for a read that would have {@code bytes}: less while links to other servers have used up their memory. */
+    public int limitRead(int bytes) {
+        return outboundMemory.roomForServers() < 0 ? Math.min(bytes, SCARCE_READ_SIZE) : bytes;
     }
 
     /** Whether other loops serve connections, too. */

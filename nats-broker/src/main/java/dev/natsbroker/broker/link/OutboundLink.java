@@ -1,8 +1,11 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.BatchedOutput;
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.LinkBacklog;
 import dev.natsbroker.broker.message.PerThreadSlots;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -33,17 +36,20 @@ public final class OutboundLink implements BatchedOutput {
     private volatile LinkLimits limits;
     private @Nullable Announcements announcements;
     private @Nullable ChannelHandlerContext context;
+    /** These stay in transit until they count as pending, or senders would see room on a full link while it writes. */
+    private long takenBytes;
+
     private long messages;
     private long messageBytes;
 
     /** Creates a link on {@code loop}; it is unusable until {@link #attach} is called. */
-    OutboundLink(LoopContext loop, LinkOwner owner, LinkLimits limits) {
+    OutboundLink(LoopContext loop, LinkOwner owner, LinkLimits limits, BrokerClock clock) {
         this.loop = loop;
         this.limits = limits;
         this.queue = new OutboundQueue(this, loop);
         this.staged = new Staging(loop.spareChunks()::take, loop.currentRead());
         this.remote = new PerThreadSlots<>(loop::newStaging);
-        this.backlog = new Backlog(this, owner, queue);
+        this.backlog = new Backlog(this, owner, queue, clock);
     }
 
     /** Attaches the link once its owner has been added to the channel's pipeline. */
@@ -63,6 +69,11 @@ public final class OutboundLink implements BatchedOutput {
     /** Replaces the limits. */
     public void limits(LinkLimits newLimits) {
         this.limits = newLimits;
+    }
+
+    /** The peer has logged in as a server, so senders wait for it instead of closing it at {@code max_pending}. */
+    public void leadToServer(ConnectionKind kind) {
+        backlog.leadToServer(kind);
     }
 
     LinkLimits limits() {
@@ -158,7 +169,11 @@ public final class OutboundLink implements BatchedOutput {
         enqueueAnnouncements();
         count(takenMessages, takenMessageBytes);
         queue.enqueue(chunks, bytes);
-        queue.addInTransit(-bytes);
+        if (backlog.leadsToServer()) {
+            takenBytes += bytes;
+        } else {
+            queue.addInTransit(-bytes);
+        }
     }
 
     /** Sends the pending announcements, even if there is no message. */
@@ -197,6 +212,10 @@ public final class OutboundLink implements BatchedOutput {
             return;
         }
         queue.flush(context());
+        if (takenBytes > 0) {
+            queue.addInTransit(-takenBytes);
+            takenBytes = 0;
+        }
         backlog.flushed();
     }
 
@@ -222,6 +241,7 @@ public final class OutboundLink implements BatchedOutput {
 
     /** Sends the staged and pending bytes, then closes the socket. */
     public void closeAfterLast() {
+        backlog.end();
         loop.crossLoop()
                 .receive(); // publishers on other loops may already have a PONG for messages that are still queued
         flush(loop.batch());
@@ -231,11 +251,17 @@ public final class OutboundLink implements BatchedOutput {
 
     /** Discards the staged and pending bytes. */
     public void discard() {
+        backlog.end();
         staged.discard();
         queue.discard();
     }
 
     // ---- statistics; any thread ----
+
+    /** Whether {@code other} is the backlog of this link. */
+    public boolean has(LinkBacklog other) {
+        return other == backlog;
+    }
 
     Backlog backlog() {
         return backlog;
@@ -249,6 +275,16 @@ public final class OutboundLink implements BatchedOutput {
     /** The number of pending bytes. */
     public long pendingBytes() {
         return queue.pendingBytes();
+    }
+
+    /** Whether the socket accepts nothing more. Otherwise {@link #pendingBytes} may include bytes that it has sent since the last flush. */
+    public boolean isBlocked() {
+        return !context().channel().isWritable();
+    }
+
+    /** The bytes that have left the queue over the connection's lifetime; up to date while the link is blocked. */
+    public long writtenBytes() {
+        return queue.writtenBytes();
     }
 
     /** How many bytes a sender that can wait may add now; half of {@code max_pending} is reserved for senders that cannot. */

@@ -25,6 +25,7 @@ final class OutboundQueue {
     private volatile long heldBytes;
 
     private volatile long inTransitBytes;
+    private volatile long writtenBytes;
 
     private long queuedCapacity;
     private final OutboundLink link;
@@ -144,6 +145,7 @@ final class OutboundQueue {
         long inSocket = socketPendingBytes(channel);
         long pending = queuedBytes + inSocket;
         if (pending != pendingBytes) {
+            writtenBytes = handedBytes;
             pendingBytes = pending;
             hold(queuedCapacity + inSocket);
         }
@@ -178,6 +180,11 @@ final class OutboundQueue {
     /** The bytes pending here and in the socket's buffer. Any thread; other threads may see a slightly stale value. */
     long pendingBytes() {
         return pendingBytes;
+    }
+
+    /** The bytes that were passed to the socket when the pending bytes last changed. Any thread. */
+    long writtenBytes() {
+        return writtenBytes;
     }
 
     /** The bytes that other threads have flushed, and that the loop has not taken yet. Any thread. */

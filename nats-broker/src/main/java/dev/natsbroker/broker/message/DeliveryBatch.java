@@ -23,6 +23,7 @@ public final class DeliveryBatch {
     private final Deque<Runnable> afterGate = new ArrayDeque<>();
     private FlushGate gate = new FlushGate();
     private long stallNanos;
+    private @Nullable PausableSender sender;
     private long denials;
     private @Nullable String sizeDenial;
     private byte[] subjectSpace = new byte[256];
@@ -168,6 +169,18 @@ public final class DeliveryBatch {
         long nanos = stallNanos;
         stallNanos = 0;
         return nanos;
+    }
+
+    /** The source of the messages that are being delivered; null if it cannot wait for a full link. */
+    public @Nullable PausableSender sender() {
+        return sender;
+    }
+
+    /** Sets the source of the next messages; returns the previous one, which the caller restores after them. */
+    public @Nullable PausableSender sendFor(@Nullable PausableSender next) {
+        PausableSender previous = sender;
+        sender = next;
+        return previous;
     }
 
     /** The marks of the message that is being delivered, or null. */

@@ -28,6 +28,11 @@ public interface MessageSender {
     /** Reads nothing more from the sender while {@code condition} is true, which is evaluated on the calling thread. */
     default void pauseWhile(BooleanSupplier condition) {}
 
+    /** Runs a step that publishes its messages after their read, so that a full link still pauses it. Only if this thread {@link #canPause} it. */
+    default void publishOutsideRead(Runnable step) {
+        step.run();
+    }
+
     /** The sender has asked this server to create a stream. Called on the thread that {@link #canPause} it. */
     default void streamRequested() {}
 

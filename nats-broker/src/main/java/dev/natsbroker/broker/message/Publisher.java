@@ -62,4 +62,8 @@ public interface Publisher {
 
     /** The stall time that slow receivers requested since the last call, 0 if none. */
     long takeStallNanos();
+
+    /** See {@link DeliveryBatch#sendFor}. */
+    @Nullable
+    PausableSender sendFor(@Nullable PausableSender sender);
 }

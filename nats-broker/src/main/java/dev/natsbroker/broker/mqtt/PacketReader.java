@@ -61,7 +61,7 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
     }
 
     private void checkKeepAlive(long limitNanos) {
-        long silence = isWaiting() ? 0 : now() - lastPacketNanos;
+        long silence = connection.takeHasAwaitedLink() || isWaiting() ? 0 : now() - lastPacketNanos;
         if (silence >= limitNanos) {
             connection.fail(ProtocolError.STALE_CONNECTION);
         } else {

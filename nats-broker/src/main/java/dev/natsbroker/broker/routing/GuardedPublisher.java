@@ -3,6 +3,7 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Publisher;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -69,5 +70,10 @@ public record GuardedPublisher(Publisher next, ApiGuard guard) implements Publis
     @Override
     public long takeStallNanos() {
         return next.takeStallNanos();
+    }
+
+    @Override
+    public @Nullable PausableSender sendFor(@Nullable PausableSender sender) {
+        return next.sendFor(sender);
     }
 }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.Subscription;
@@ -109,5 +110,10 @@ public final class RoutedPublisher implements Publisher {
     @Override
     public long takeStallNanos() {
         return stallNanos.getAsLong();
+    }
+
+    @Override
+    public @Nullable PausableSender sendFor(@Nullable PausableSender sender) {
+        return router.batch().sendFor(sender);
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -44,14 +45,20 @@ public final class EventLoops implements Network {
      * @param random a thread-safe random generator, from which each loop's own generator is seeded
      */
     public EventLoops(String name, int count, boolean preferNative, BrokerClock clock, RandomGenerator random) {
+        this(name, count, preferNative, clock, random, ProcessMemory.directMax());
+    }
+
+    /** The same with outbound buffers that are sized for {@code directMax} bytes of direct memory. */
+    public EventLoops(
+            String name, int count, boolean preferNative, BrokerClock clock, RandomGenerator random, long directMax) {
         this.preferNative = preferNative;
         resources = LoopResources.create(name, count, true);
         List<EventLoop> loops = loopsOf(resources.onServer(preferNative));
         sharesReadBuffers = readsOneByOne(transport());
-        contexts = LoopContext.ofLoops(loops, clock, () -> new LoopRandom(random.nextLong()));
+        contexts = LoopContext.ofLoops(loops, clock, () -> new LoopRandom(random.nextLong()), directMax);
         for (LoopContext context : contexts) {
             byLoop.put(context.eventLoop(), context);
-            readBuffers.put(context.eventLoop(), new LoopReadBuffer());
+            readBuffers.put(context.eventLoop(), new LoopReadBuffer(context));
         }
     }
 

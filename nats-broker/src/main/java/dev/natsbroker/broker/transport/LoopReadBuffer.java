@@ -13,7 +13,12 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
  * none. Each read is processed before the next one starts. Owned by the loop.
  */
 final class LoopReadBuffer {
+    private final LoopContext loop;
     private ByteBuf shared = allocate(LoopContext.READ_SIZE);
+
+    LoopReadBuffer(LoopContext loop) {
+        this.loop = loop;
+    }
 
     private static ByteBuf allocate(int capacity) {
         return Unpooled.unreleasableBuffer(Unpooled.directBuffer(capacity, capacity));
@@ -60,7 +65,7 @@ final class LoopReadBuffer {
 
                 @Override
                 public ByteBuf allocate(ByteBufAllocator allocator) {
-                    return withSpace(size.bytes());
+                    return withSpace(loop.limitRead(size.bytes()));
                 }
             };
         }

@@ -1,13 +1,11 @@
 package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.link.LoopContext;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
@@ -28,10 +26,6 @@ public final class SocketListener implements AutoCloseable {
     private static final int BACKLOG = 4096;
     /** Up to this much is passed to the socket's buffer; the rest stays in the connection's own queue. */
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 512 << 10);
-
-    /** For connections whose first handler retains its input until a TLS record or a frame is complete; they cannot use the loop's shared buffer. */
-    private static final RecvByteBufAllocator KEPT_READ_BUFFERS =
-            new AdaptiveRecvByteBufAllocator(1 << 10, 4 << 10, LoopContext.READ_SIZE).maxMessagesPerRead(1);
 
     /** Completed by {@link #accept}. Reactor Netty ignores the option that would keep a server channel from accepting until then. */
     private static final AttributeKey<CompletableFuture<Boolean>> STARTED = AttributeKey.valueOf("nats-started");
@@ -130,7 +124,7 @@ public final class SocketListener implements AutoCloseable {
 
     /** Gives each read of the channel its own buffer, which handlers may retain. */
     public static void keepReadBuffers(Channel channel) {
-        channel.config().setRecvByteBufAllocator(KEPT_READ_BUFFERS);
+        channel.config().setRecvByteBufAllocator(new KeptReadBuffers(channel));
     }
 
     /** The listen address. */

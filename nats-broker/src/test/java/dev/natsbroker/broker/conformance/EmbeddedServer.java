@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.HeldThread;
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.SmallDirectMemory;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
@@ -76,6 +77,12 @@ final class EmbeddedServer implements TestServer {
 
     /** The same with a thread that the test holds. */
     static EmbeddedServer start(String conf, HeldThread machine) {
+        ManualClock clock = new ManualClock(START);
+        return new EmbeddedServer(machine.start(options(conf), clock), clock);
+    }
+
+    /** The same with outbound buffers for so much direct memory. */
+    static EmbeddedServer start(String conf, SmallDirectMemory machine) {
         ManualClock clock = new ManualClock(START);
         return new EmbeddedServer(machine.start(options(conf), clock), clock);
     }

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.conformance.ServerLinks.Kind;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.s2.S2Encoder;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -101,10 +102,10 @@ class LinkCompressionTest {
     void shouldCloseASlowConsumer() throws IOException {
         byte[] noise = new byte[500_000];
         new Random(1).nextBytes(noise);
-        try (TestServer hub = EmbeddedServer.start(Kind.LEAF.accepting(FAST) + "max_pending: 2MB");
+        try (TestServer hub = EmbeddedServer.start(Kind.LEAF.accepting(FAST) + "write_deadline: 1s");
                 LoopbackProxy line = new LoopbackProxy(hub.leafNodePort());
                 TestServer leaf = EmbeddedServer.start(Kind.LEAF.soliciting(hub, line.conf()));
-                RawClient publisher = hub.connect();
+                RawClient publisher = hub.connect().answeringPings();
                 RawClient subscriber = leaf.connect()) {
             String subject = ServerLinks.subscribe(subscriber, publisher);
 
@@ -116,6 +117,7 @@ class LinkCompressionTest {
                         .send(noise)
                         .send("\r\n")
                         .expectSilenceUntilPong();
+                hub.advance(Duration.ofMillis(100));
                 return ServerLinks.of(hub).slowPeers() == 1;
             });
         }

@@ -22,7 +22,7 @@ class PeerLogTest {
     private final TestServer server = EmbeddedServer.start("""
             server_name: A
             max_payload: 64KB
-            max_pending: 1MB
+            write_deadline: 100ms
             cluster { name: C1, listen: "127.0.0.1:-1" }
             """, new Log());
 
@@ -102,7 +102,7 @@ class PeerLogTest {
     @Tag("full")
     void shouldCutOffAStalledRouteAndServeTheOthers() {
         String body = "x".repeat(60_000) + "\r\n";
-        try (RawClient publisher = server.connect();
+        try (RawClient publisher = server.connect().answeringPings();
                 RoutePeer stalled = RoutePeer.join(server, "B");
                 RoutePeer fast = RoutePeer.join(server, "C")) {
             stalled.send("RS+ $G feed\r\n").sync();
@@ -111,6 +111,7 @@ class PeerLogTest {
             Await.until("the stalled route is cut off", () -> {
                 publisher.send("PUB feed 60000\r\n" + body).expectSilenceUntilPong();
                 fast.expectUntilPong("RMSG $G feed 60000", body.strip());
+                server.advance(Duration.ofMillis(10));
                 return lines.stream().anyMatch(line -> line.contains("Slow Consumer"));
             });
 

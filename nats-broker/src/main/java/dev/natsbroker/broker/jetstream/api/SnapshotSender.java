@@ -13,7 +13,9 @@ import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.message.AwaitedLinks;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.operation.Operation;
 import dev.natsbroker.broker.operation.OperationState;
@@ -74,6 +76,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
     private final Source source;
     private final ArchiveWriter archive = new ArchiveWriter();
     private final ByteArrayOutputStream ready = new ByteArrayOutputStream();
+    private final AwaitedLinks fullLinks = new AwaitedLinks();
     private @Nullable Subscription acks;
     private Timers.@Nullable Timer timer;
     private @Nullable Runnable watch;
@@ -161,7 +164,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
     }
 
     private void timedOut() {
-        if (unacknowledged > 0) {
+        if (unacknowledged > 0 && !fullLinks.isWaiting()) {
             end("408 No Flow Response", "no flow response");
         } else {
             restartTimer();
@@ -170,17 +173,17 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
 
     /** Sends what the window allows, and reads more. */
     private void pump() {
-        while (unacknowledged < windowSize && ready.size() >= chunkSize) {
+        while (isWindowOpen() && ready.size() >= chunkSize) {
             byte[] bytes = ready.toByteArray();
             ready.reset();
             int at = 0;
-            while (unacknowledged < windowSize && bytes.length - at >= chunkSize) {
+            while (isWindowOpen() && bytes.length - at >= chunkSize) {
                 sendAcknowledged(Arrays.copyOfRange(bytes, at, at + chunkSize));
                 at += chunkSize;
             }
             ready.write(bytes, at, bytes.length - at);
         }
-        if (unacknowledged >= windowSize) {
+        if (!isWindowOpen() || ready.size() >= chunkSize) {
             moveTo(Step.SENDING);
         } else if (!isRead) {
             read();
@@ -192,13 +195,23 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         }
     }
 
+    /** A full link to another server takes one chunk at a time, whose acknowledgement continues the transfer. */
+    private boolean isWindowOpen() {
+        return unacknowledged == 0 || (unacknowledged < windowSize && !fullLinks.isWaiting());
+    }
+
     private void sendAcknowledged(byte[] chunk) {
         if (unacknowledged == 0) {
             restartTimer();
         }
         unacknowledged += chunk.length;
         String reply = ackPrefix + '.' + chunk.length + '.' + ++index;
-        request.served().publish(target, reply.getBytes(StandardCharsets.UTF_8), NOTHING, chunk);
+        PausableSender previous = request.served().publisher().sendFor(fullLinks);
+        try {
+            request.served().publish(target, reply.getBytes(StandardCharsets.UTF_8), NOTHING, chunk);
+        } finally {
+            request.served().publisher().sendFor(previous);
+        }
     }
 
     private void read() {

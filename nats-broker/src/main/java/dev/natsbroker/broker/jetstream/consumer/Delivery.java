@@ -5,6 +5,8 @@ import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.message.AwaitedLinks;
+import dev.natsbroker.broker.message.PausableSender;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,9 @@ final class Delivery {
     private final ResettableTimer replayTimer;
     private final Runnable onPaced;
     private final StoredMessage message = new StoredMessage();
+    /** The full links that the current message has gone to. */
+    private final AwaitedLinks fullLinks = new AwaitedLinks();
+
     private int entry;
     /** What is left of the round, in small packed messages. */
     private int budget;
@@ -115,14 +120,22 @@ final class Delivery {
         }
         nowNanos = context.clock.nanoTime();
         epochNanos = context.pendingClock.now(nowNanos);
+        if (nowNanos - stalledUntilNanos < 0) {
+            replayTimer.at(stalledUntilNanos); // it may have fired for an earlier deadline
+            return End.PACED;
+        }
         // A paused or partitioned leader must not deliver messages that were acknowledged to its successor.
-        if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
+        if (!context.host.claimLease(onPaced)) {
             return End.PACED;
         }
         if (context.cursor.isCold() && !context.stream.services().lane().prepareToBlock()) {
             return End.YIELDED;
         }
         End end = run(isPush);
+        if (requests.takeHasAwaitedLink() && end != End.YIELDED) {
+            awaitLink();
+            end = end == End.DRAINED ? End.PACED : end;
+        }
         long stall = context.host.publisher().takeStallNanos();
         if (stall > 0) {
             pause(stall);
@@ -136,6 +149,7 @@ final class Delivery {
         if (!isPush && extensions.order() == null) { // with order by key, the number of messages is not known
             requests.divide(Math.min(deliverable(), budget));
         }
+        PausableSender previous = context.host.publisher().sendFor(fullLinks);
         try {
             End end = null;
             while (end == null && budget > 0) {
@@ -143,6 +157,8 @@ final class Delivery {
             }
             return end == null ? End.YIELDED : end;
         } finally {
+            context.host.publisher().sendFor(previous);
+            fullLinks.clear();
             writer.sendPack();
             requests.endTurns();
         }
@@ -159,6 +175,9 @@ final class Delivery {
     private @Nullable End deliverOne(boolean isPush) {
         if (isPush ? !push.hasSpace() : requests.isEmpty()) {
             return End.NO_RECEIVER;
+        }
+        if (isPush && push.reader().awaitsLink()) {
+            return awaitLink();
         }
         Reader reader = peekWithheld(isPush, false);
         if (reader == null) {
@@ -233,8 +252,10 @@ final class Delivery {
         if (group.isPinning()) {
             writer.addPin(group.pin());
         }
+        fullLinks.clear();
         boolean isPacked = writer.pack(request, message, size, request.messagesLeft > 1 && mayMoreFollow());
         Outcome outcome = isPacked ? Outcome.RECEIVED : writer.send(request.reply, message);
+        noteFullLinks(request);
         if (outcome == Outcome.RECEIVED) {
             budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
             delivered();
@@ -260,7 +281,9 @@ final class Delivery {
             return End.PACED;
         }
         byte[] target = push.target();
+        fullLinks.clear();
         Outcome outcome = writer.send(target, message);
+        noteFullLinks(push.reader());
         if (outcome == Outcome.NO_RECEIVER) {
             push.lost();
             return End.NO_RECEIVER;
@@ -315,6 +338,19 @@ final class Delivery {
             pendingCount.delivered();
             context.cursor.pass(sequence);
         }
+    }
+
+    /** A full link ends the round, because it shows what is staged for it only after the flush. */
+    private void noteFullLinks(Reader reader) {
+        reader.awaitedLinks = fullLinks.take();
+        if (reader.awaitedLinks != null) {
+            budget = 0;
+        }
+    }
+
+    private End awaitLink() {
+        replayTimer.in(AwaitedLinks.CHECK_NANOS);
+        return End.PACED;
     }
 
     private End pause(long nanos) {

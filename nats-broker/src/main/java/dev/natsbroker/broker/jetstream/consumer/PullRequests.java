@@ -41,6 +41,7 @@ final class PullRequests {
     private long lastCheckNanos;
     private long lastActiveNanos;
     private boolean stalled;
+    private boolean hasAwaitedLink;
 
     PullRequests(ConsumerContext context, StatusMessages statuses, PriorityGroup group, PendingCount pendingCount) {
         this.context = context;
@@ -233,6 +234,10 @@ final class PullRequests {
             end(request, "408 Interest Expired");
             return false;
         }
+        if (request.awaitsLink()) {
+            hasAwaitedLink = true;
+            return false;
+        }
         PriorityGroup.Verdict verdict = group.verdict(request, available);
         if (verdict == PriorityGroup.Verdict.WRONG_PIN) {
             end(request, "423 Nats-Wrong-Pin-Id");
@@ -244,6 +249,13 @@ final class PullRequests {
             group.release(verdict);
         }
         return false;
+    }
+
+    /** Whether a request was passed over since the previous call, because its link to another server is full. */
+    boolean takeHasAwaitedLink() {
+        boolean hasAwaited = hasAwaitedLink;
+        hasAwaitedLink = false;
+        return hasAwaited;
     }
 
     private static boolean fits(PullRequest request, long size) {

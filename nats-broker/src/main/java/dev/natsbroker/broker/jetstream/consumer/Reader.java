@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.message.AwaitedLinks;
 import org.jspecify.annotations.Nullable;
 
 /** A pull request, or the subscribers of a push consumer, with what they were denied. Owned by the lane. */
@@ -10,6 +11,17 @@ sealed class Reader permits PullRequest {
     /** The subject that it was denied last; null if there is none. */
     @Nullable
     String deniedSubject;
+
+    /** The full links to other servers that its last message has gone to; null if there are none. */
+    @Nullable
+    AwaitedLinks awaitedLinks;
+
+    final boolean awaitsLink() {
+        if (awaitedLinks != null && !awaitedLinks.isWaiting()) {
+            awaitedLinks = null;
+        }
+        return awaitedLinks != null;
+    }
 
     final void denied(long sequence, String subject) {
         deniedSequence = Math.max(deniedSequence, sequence);

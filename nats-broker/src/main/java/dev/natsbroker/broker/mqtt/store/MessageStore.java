@@ -107,7 +107,13 @@ public final class MessageStore {
     private void route(Publication message, String reply, @Nullable MessageSender sender) {
         String headers =
                 message.qos() == 0 ? message.headers() : message.headers() + MqttHeaders.storedAs(message.subject());
-        client.route(client.compose(message.subject(), reply, headers, message.payload()), sender);
+        Runnable routing =
+                () -> client.route(client.compose(message.subject(), reply, headers, message.payload()), sender);
+        if (sender != null && sender.canPause()) {
+            sender.publishOutsideRead(routing);
+        } else {
+            routing.run();
+        }
     }
 
     static String ttl(long seconds) {

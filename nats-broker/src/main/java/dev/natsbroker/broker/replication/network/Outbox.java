@@ -90,6 +90,7 @@ final class Outbox {
         while (left > 0 && !waiting.isEmpty()) {
             left -= publishPiece(waiting.element(), Math.min(left, PIECE_BYTES));
         }
+        peerLinks.sent(space - left);
         loop.flush();
         loop.batch().takeStallNanos(); // the stall must not be charged to the next client of this loop
         return left > 0;

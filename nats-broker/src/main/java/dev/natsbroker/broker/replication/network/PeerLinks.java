@@ -9,15 +9,25 @@ import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The links that lead to the servers of an address. Owned by the loop that drains the address's outbox. */
 final class PeerLinks {
+    /** What may be added to a link without space, each time the link has sent the backlog that it had. */
+    private static final long CREDIT_BYTES = 1 << 20;
+
     private final Interest interest;
     private final byte[] filter;
     private final byte[] anySubject;
     private final List<OutboundLink> links = new ArrayList<>();
     private int seenChanges;
+    private long credit;
+    private @Nullable OutboundLink creditor;
+    /** The creditor's written bytes at which the credit is renewed. */
+    private long renewalBytes;
 
     PeerLinks(Interest interest, String address) {
         this.interest = interest;
@@ -42,7 +52,25 @@ final class PeerLinks {
         for (OutboundLink link : links) {
             space = Math.max(space, link.spaceBytes());
         }
-        return space;
+        if (space > 0) {
+            creditor = null;
+        }
+        return space > 0 ? space : credit();
+    }
+
+    /** Counts bytes that were sent within {@link #spaceBytes}. */
+    void sent(long bytes) {
+        credit = Math.max(0, credit - bytes);
+    }
+
+    /** Clients can keep a link without space for a long time, and heartbeats must still pass. */
+    private long credit() {
+        if (creditor == null || !creditor.isBlocked() || creditor.writtenBytes() >= renewalBytes) {
+            creditor = Collections.min(links, Comparator.comparingLong(OutboundLink::pendingBytes));
+            renewalBytes = creditor.writtenBytes() + Math.max(1, creditor.pendingBytes());
+            credit = CREDIT_BYTES;
+        }
+        return credit;
     }
 
     private List<OutboundLink> links() {
@@ -56,6 +84,7 @@ final class PeerLinks {
                     links.add(sink.link());
                 }
             }
+            creditor = links.contains(creditor) ? creditor : null;
         }
         return links;
     }

@@ -3,8 +3,11 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.message.AwaitedLinks;
+import dev.natsbroker.broker.message.PausableSender;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves batched direct gets. Responses are sent in steps, interleaved with each other and with the lane's other work, and no faster than the
@@ -22,7 +25,7 @@ final class DirectGetBatch {
         boolean step();
     }
 
-    private record Pending(Answer answer, byte[] reply) {}
+    private record Pending(Answer answer, byte[] reply, AwaitedLinks links) {}
 
     private final StreamContext context;
     private final CommitState commits;
@@ -47,7 +50,7 @@ final class DirectGetBatch {
                     .query(() -> request.multiLast().isEmpty()
                             ? new RangeAnswer(context, commits, replies, request, end, reply)
                             : new LastMessagesAnswer(context, commits, replies, request, end, reply));
-            answers.add(new Pending(answer, reply));
+            answers.add(new Pending(answer, reply, new AwaitedLinks()));
         } catch (MissingMessageException e) {
             reject(reply);
         }
@@ -65,22 +68,40 @@ final class DirectGetBatch {
             answers.clear();
             return;
         }
-        Pending pending = answers.poll();
+        Pending pending = takeNextWithRoom();
         if (pending != null && !step(pending)) {
             answers.add(pending);
         }
         if (!answers.isEmpty()) {
-            goOn(context.host().publisher().takeStallNanos());
+            goOn(
+                    pending == null
+                            ? AwaitedLinks.CHECK_NANOS
+                            : context.host().publisher().takeStallNanos());
         }
+    }
+
+    /** Passes over the responses whose link to another server is full. */
+    private @Nullable Pending takeNextWithRoom() {
+        for (int left = answers.size(); left > 0; left--) {
+            Pending pending = answers.remove();
+            if (!pending.links.isWaiting()) {
+                return pending;
+            }
+            answers.add(pending);
+        }
+        return null;
     }
 
     /** Returns whether the response is complete. */
     private boolean step(Pending pending) {
+        PausableSender previous = context.host().publisher().sendFor(pending.links);
         try {
             return context.store().query(pending.answer::step);
         } catch (MissingMessageException e) {
             replies.status(DirectGet.statusOf(e), pending.reply, 0, pending.reply.length);
             return true;
+        } finally {
+            context.host().publisher().sendFor(previous);
         }
     }
 
