@@ -54,7 +54,7 @@ public final class LimitKeys {
     public static final Option<Boolean> NO_FAST_PRODUCER_STALL = TOP.flag("no_fast_producer_stall")
             .reloadsSilently()
             .doc(
-                    "whether to drop messages for a client whose buffer is full, instead of stalling the publisher; also disables [coalesced reads](performance.md#coalesced-reads)");
+                    "whether to drop messages for a client or server whose buffer is full, instead of stalling the publisher; also disables [coalesced reads](performance.md#coalesced-reads)");
     public static final Option<Boolean> DISABLE_MATCH_CACHE = TOP.flag("disable_sublist_cache", "no_sublist_cache")
             .fixed("NoSublistCache")
             .doc("whether to disable the subscription cache; [without effect](#accepted-without-effect)");
