@@ -206,11 +206,11 @@ class FullLinkTest {
         pair.line.freeze();
         CompletableFuture<Void> burst = burst(i -> flow.publish());
         awaitFull(pair.near);
-        long pending = pending(pair.near);
+        long queued = outBytes(pair.near);
 
         sender.send("far", "raft", new byte[5000]);
 
-        Await.until("the heartbeat in the backlog", () -> pending(pair.near) > pending + 5000);
+        Await.until("the heartbeat in the backlog", () -> outBytes(pair.near) > queued + 5000);
         pair.line.thaw();
         flow.expectAll();
         Await.until("the heartbeat", () -> sizes.contains(5000));
@@ -342,6 +342,7 @@ class FullLinkTest {
         });
 
         awaitFull(pair.near);
+        awaitPause(pair.near);
         pair.near.advance(Duration.ofSeconds(2));
         assertServesLocalClients(pair.near);
         pair.line.thaw();
@@ -421,6 +422,7 @@ class FullLinkTest {
         String wanted = "{'deliver_subject':'" + flow.subject + "','window_size':33554432}";
         ask(flow.publisher, "STREAM.SNAPSHOT.S", "nobody", wanted);
         awaitFull(pair.near);
+        awaitPause(pair.near);
 
         pair.near.advance(Duration.ofSeconds(6));
         assertServesLocalClients(pair.near);
@@ -546,6 +548,12 @@ class FullLinkTest {
         });
     }
 
+    /** A sender notices a full link only with its next message. */
+    private static void awaitPause(EmbeddedServer server) {
+        assertServesLocalClients(server);
+        awaitFull(server);
+    }
+
     private static boolean isShortOfMemory(EmbeddedServer server) {
         LoopContext loop = server.broker().view().loops().get(0);
         return loop.limitRead(LoopContext.READ_SIZE) < LoopContext.READ_SIZE;
@@ -553,6 +561,10 @@ class FullLinkTest {
 
     private static long pending(EmbeddedServer server) {
         return connections(server).mapToLong(PeerFigures::pendingBytes).sum();
+    }
+
+    private static long outBytes(EmbeddedServer server) {
+        return connections(server).mapToLong(link -> link.traffic().outBytes()).sum();
     }
 
     private static Stream<PeerFigures> connections(EmbeddedServer server) {
