@@ -151,6 +151,7 @@ class FullLinkTest {
 
         for (int i = 0; i < 10; i++) {
             pair.near.advance(Duration.ofSeconds(1));
+            LoopTurns.await(pair.near.broker());
         }
 
         pair.line.thaw();
@@ -232,6 +233,7 @@ class FullLinkTest {
         for (int i = 0; i < 6; i++) {
             peer.socket().send(backlog + "PING\r\n").readUntil("PONG");
             server.advance(Duration.ofSeconds(30));
+            LoopTurns.await(server.broker());
         }
 
         peer.socket().send("PING\r\n").readUntil("PONG");
