@@ -38,7 +38,7 @@ public interface AccountRegistry {
     }
 
     /**
-     * Adds or updates an account JWT. Its issuer is verified here or, at the latest, when a client authenticates in the account.
+     * Adds or updates an account JWT that has passed {@link ClaimsCheck}. Its signature and issuer are verified again when it is applied.
      *
      * @param account the expected account; null for any
      * @throws IllegalArgumentException if it is not such a JWT

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +20,11 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
      * it.
      *
      * @param account the expected account; null for any
+     * @param inForce the JWT that an account has now, whose signature need not be verified again
      * @throws IllegalArgumentException if it is not valid, or would lock the users of an account out
      */
-    public void requireUpdate(@Nullable String account, String text) {
-        Token token = Token.readAccount(account, text);
+    public void requireUpdate(@Nullable String account, String text, UnaryOperator<String> inForce) {
+        Token token = Token.readAccount(account, text, key -> text.strip().equals(inForce.apply(key)));
         requireValidClaims(token);
         if (isStrictOperator(token.issuer())) {
             throw new IllegalArgumentException("operator requires issuer to be a signing key");

@@ -78,7 +78,7 @@ public final class StoredAccounts implements AccountRegistry {
 
     @Override
     public Update update(@Nullable String account, String text) {
-        String key = Token.readAccount(account, text).subject();
+        String key = Token.readAccount(account, text, verified -> true).subject();
         if (locked(() -> save(Map.of(key, text.strip()))) == 0) {
             throw new IllegalArgumentException("jwt store is full");
         }
@@ -207,7 +207,7 @@ public final class StoredAccounts implements AccountRegistry {
 
     private static @Nullable Token readOrNull(String text) {
         try {
-            return Token.readAccount(null, text);
+            return Token.readAccount(null, text, verified -> false);
         } catch (IllegalArgumentException e) {
             return null; // one damaged file must not block the other accounts
         }

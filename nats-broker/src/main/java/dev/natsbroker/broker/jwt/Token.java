@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.InvalidNKeyException;
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -74,10 +75,16 @@ record Token(
      * @throws InvalidTokenException if it is not such a JWT
      */
     static Token read(String text, Kind kind) {
+        return read(text, kind, subject -> false);
+    }
+
+    private static Token read(String text, Kind kind, Predicate<String> isVerified) {
         String[] parts = parts(text);
         Claims claims = Claims.read(parts[0], parts[1], kind);
         Token token = of(claims.json(), kind);
-        token.requireSignature(claims.signsHeader() ? parts[0] + '.' + parts[1] : parts[1], parts[2]);
+        if (!isVerified.test(token.subject)) {
+            token.requireSignature(claims.signsHeader() ? parts[0] + '.' + parts[1] : parts[1], parts[2]);
+        }
         if (!kind.maySign(token.issuer)) {
             throw new InvalidTokenException("a token of type " + kind.type() + " cannot be signed by " + token.issuer);
         }
@@ -88,12 +95,13 @@ record Token(
      * Parses an account JWT that was sent to the server.
      *
      * @param account the expected account; null for any
+     * @param isVerified gets the JWT's account, and tells whether the signature of this text was verified earlier
      * @throws IllegalArgumentException if it is not such a JWT
      */
-    static Token readAccount(@Nullable String account, String text) {
+    static Token readAccount(@Nullable String account, String text, Predicate<String> isVerified) {
         Token token;
         try {
-            token = read(text, Kind.ACCOUNT);
+            token = read(text, Kind.ACCOUNT, isVerified);
         } catch (InvalidTokenException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

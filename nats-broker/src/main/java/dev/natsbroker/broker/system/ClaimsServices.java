@@ -44,7 +44,7 @@ record ClaimsServices(
 
     private byte[] update(@Nullable String account, String text) {
         try {
-            check().requireUpdate(account, text);
+            check().requireUpdate(account, text, view::accountToken);
             AccountRegistry.Update update = accounts.update(account, text);
             return server.message("data", new Done(update.account(), OK, update.result()));
         } catch (InvalidClaimsException e) {

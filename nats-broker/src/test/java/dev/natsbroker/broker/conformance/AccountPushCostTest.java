@@ -87,6 +87,16 @@ class AccountPushCostTest {
     }
 
     @Test
+    void shouldVerifyAJwtThatDiffersOnlyInItsSignature() throws IOException {
+        String inForce = Files.readString(fileOf(SHOP));
+        String other = Tokens.account(OperatedServer.OPERATOR, OTHER, "", "");
+        String forged = inForce.substring(0, inForce.lastIndexOf('.')) + other.substring(other.lastIndexOf('.'));
+
+        assertThat(operated.offer(forged)).isFalse();
+        assertThat(fileOf(SHOP)).hasContent(inForce);
+    }
+
+    @Test
     void shouldApplyAPushedJwtThatWasCopiedToTheDirectoryBefore() throws IOException {
         Files.writeString(fileOf(OTHER), Tokens.account(OperatedServer.OPERATOR, OTHER, "", ""));
 

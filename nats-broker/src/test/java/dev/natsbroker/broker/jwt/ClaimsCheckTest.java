@@ -23,6 +23,7 @@ class ClaimsCheckTest {
         ClaimsCheck check = new ClaimsCheck(List.of(OPERATOR.publicKey()), BrokerOptions.defaults());
         String update = Tokens.account(OPERATOR, Tokens.key(NKey.Type.ACCOUNT), "", claims);
 
-        assertThatThrownBy(() -> check.requireUpdate(null, update)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> check.requireUpdate(null, update, account -> ""))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }

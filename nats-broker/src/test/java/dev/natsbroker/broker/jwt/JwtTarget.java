@@ -77,7 +77,7 @@ public final class JwtTarget implements FuzzTarget {
 
     private boolean isValidUpdate(String jwt) {
         try {
-            updates.requireUpdate(null, jwt);
+            updates.requireUpdate(null, jwt, account -> "");
             return true;
         } catch (InvalidClaimsException e) {
             return false;

@@ -116,7 +116,13 @@ public final class AuthService implements Service {
 
     @Override
     public Runnable prepareAccounts(ServerConfiguration next, AccountChange change) {
-        return prepareReload(next);
+        return () -> {
+            long before = changesAt();
+            inForce = next;
+            if (changesAt() != before) {
+                renewal.schedule();
+            }
+        };
     }
 
     private void renew() {
