@@ -24,6 +24,7 @@ public final class RandomAccounts {
     private final List<NKey> users;
     private final List<Map<String, String>> claims = new ArrayList<>();
     private final String[] expiries = new String[COUNT];
+    private Runnable undo = () -> {};
 
     public RandomAccounts(Random random) {
         this.random = random;
@@ -75,6 +76,12 @@ public final class RandomAccounts {
     /** The JWT of an account after a change of one claim. */
     public String change(int account, long now) {
         Map<String, String> own = claims.get(account);
+        Map<String, String> former = new TreeMap<>(own);
+        String formerExpiry = expiries[account];
+        undo = () -> {
+            claims.set(account, former);
+            expiries[account] = formerExpiry;
+        };
         switch (random.nextInt(12)) {
             case 0 -> own.put("signing_keys", signingKeys(account));
             case 1 -> own.put("revocations", revocations(users));
@@ -89,6 +96,11 @@ public final class RandomAccounts {
         own.forEach((name, value) -> fields.add("'" + name + "':" + value));
         NKey issuer = random.nextInt(5) == 0 ? operatorSigner : operator;
         return Tokens.account(issuer, accounts.get(account), expiries[account], String.join(",", fields));
+    }
+
+    /** Takes back a change that a server has rejected, so that the next JWT differs from the one in effect by one claim only. */
+    void undo() {
+        undo.run();
     }
 
     private String expiry(long now) {

@@ -110,6 +110,8 @@ class RandomPushesTest {
                 String token = accounts.change(account, now);
                 if (pushed.request("UPDATE", token)) {
                     Files.writeString(file, token);
+                } else {
+                    accounts.undo();
                 }
             }
         }
@@ -129,6 +131,9 @@ class RandomPushesTest {
         private NatsBroker broker;
         private OperatedServer operated;
         private int logins;
+
+        /** Then the timer of a client and the renewal of its account may both close it, with different reasons. */
+        private boolean hasTimePassed;
 
         Side(RandomAccounts tenants, String operator, Path home) throws IOException {
             this.tenants = tenants;
@@ -175,6 +180,7 @@ class RandomPushesTest {
         }
 
         void advance() {
+            hasTimePassed = true;
             server.advance(Duration.ofSeconds(1));
             LoopTurns.await(broker);
         }
@@ -221,6 +227,7 @@ class RandomPushesTest {
                 LoopTurns.await(broker);
             }
             List.copyOf(clients.keySet()).forEach(number -> exchange(number, "", seen::add));
+            hasTimePassed = false;
             return seen.stream().sorted().toList();
         }
 
@@ -237,7 +244,8 @@ class RandomPushesTest {
                 }
                 lines.forEach(seen);
             } catch (AssertionError | UncheckedIOException closed) {
-                seen.accept(number + " " + server.closeReason(client.id));
+                String reason = server.closeReason(client.id);
+                seen.accept(number + " " + (hasTimePassed ? "closed" : reason));
                 client.socket.close();
                 clients.remove(number);
                 LoopTurns.await(broker);

@@ -9,12 +9,14 @@ import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.conformance.Tokens;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,5 +96,44 @@ class OperatorClusterTest {
         assertThat(codeOf(tenant.api("CONSUMER.CREATE.s", "{'stream_name':'s','config':{}}")))
                 .as("an ephemeral consumer, whose tier is R1")
                 .isEqualTo(10120);
+    }
+
+    @Test
+    void shouldStopAndResumeTheStreamsOfAnAccountByPushes() {
+        // given
+        ClusterClient system = logIn(SYSTEM);
+        ClusterClient tenant = logIn(TENANT);
+        tenant.create("s", 2, "");
+        tenant.makeLeader("s", "S1");
+        tenant.publish("s", 1, 3);
+
+        // when
+        push(system, "");
+        assertThat(codeOf(tenant.api("STREAM.INFO.s", ""))).isEqualTo(10039);
+        push(system, LIMITS);
+
+        // then
+        tenant.publish("s", 4, 5);
+        assertThat(tenant.contents("s")).isEqualTo(ClusterClient.texts(1, 5));
+    }
+
+    private ClusterClient logIn(NKey account) {
+        NKey user = Tokens.key(NKey.Type.USER);
+        char[] token = Tokens.user(account, user, "", "").toCharArray();
+        return cluster.connect(
+                "S2",
+                Options.builder()
+                        .authHandler(Nats.staticCredentials(token, user.seed().toCharArray())));
+    }
+
+    /** Returns when both servers have applied it. */
+    private void push(ClusterClient system, String limits) {
+        String token = Tokens.account(OPERATOR, TENANT, "", limits);
+        cluster.await("the push", () -> {
+            system.once("$SYS.REQ.ACCOUNT." + TENANT.publicKey() + ".CLAIMS.UPDATE", new Headers(), token);
+            return Stream.of("S1", "S2")
+                    .map(name -> cluster.server(name).view())
+                    .allMatch(view -> view.accountToken(TENANT.publicKey()).equals(token));
+        });
     }
 }
