@@ -13,6 +13,7 @@
 #   nats-broker-bench/run.sh plot SVG JSON...         latency by percentile, from the runs that steady has saved
 #   nats-broker-bench/run.sh soak [MINUTES]           an hour of streams, consumers and connections that come and go; memory must be level
 #   nats-broker-bench/run.sh logins [ROUNDS]          1000 clients with bcrypt passwords return after a restart
+#   nats-broker-bench/run.sh accounts PEER [ROUNDS]   the push of an account JWT and a first login, with few and with many accounts, compared with a nats-server
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
 #   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
@@ -24,7 +25,7 @@
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first nine need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help; ceiling also needs a JDK.
 # steady, cost and release also need OpenSSL and its headers. plot needs only Python, and takes --only.
-# kafka and logins need Linux and Python, and take these too. soak needs Linux, Python and a JDK, and takes --help.
+# kafka, logins and accounts need Linux and Python, and take these too. soak needs Linux, Python and a JDK, and takes --help.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 server=$root/nats-server
@@ -105,7 +106,7 @@ case ${1:-} in
     build_last_release
     echo "the peer is $version, $launcher"
     run_module cost "$server" "$(newest_java)" "$launcher" "${@:2}" ;;
-  mqtt | distance)
+  mqtt | distance | accounts)
     [[ $# -ge 2 ]] || usage
     build_server
     exec python3 -B "$programs/$1.py" "$server" "${@:2}" ;;

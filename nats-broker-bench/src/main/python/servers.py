@@ -146,9 +146,11 @@ Login = collections.namedtuple("Login", "user password certificate")  # with TLS
 
 
 class Client:
-    def __init__(self, server, login=None, timeout=TIMEOUT_SECONDS):
+    def __init__(self, server, login=None, timeout=TIMEOUT_SECONDS, jwt=None):
         self.socket = socket.create_connection((HOST, server.port), timeout)
         connect = {"verbose": False}
+        if jwt:
+            connect["jwt"] = jwt
         if login:
             self._start_tls(login.certificate)
             connect.update({"user": login.user, "pass": login.password})
