@@ -37,6 +37,7 @@ public final class Account {
     private final SubjectAliases aliases = new SubjectAliases();
     private final RateLimiters rateLimiters = new RateLimiters();
     private final AtomicReference<@Nullable Interest> awaited = new AtomicReference<>();
+    private final AtomicReference<@Nullable Account> untilRemoved = new AtomicReference<>(this);
     private volatile @Nullable VerifiedSubjects verified;
     private volatile AccountLimits limits = AccountLimits.NONE;
     private volatile @Nullable MappingTable mappings;
@@ -82,6 +83,13 @@ public final class Account {
 
     void markRemoved() {
         removed = true;
+        untilRemoved.set(null);
+        interest.release();
+    }
+
+    /** Refers to this account until it is removed, for tables that are never swept. Callers must not set it. */
+    public AtomicReference<@Nullable Account> untilRemoved() {
+        return untilRemoved;
     }
 
     /** The subscriptions of the account. */

@@ -54,6 +54,8 @@ public final class Interest {
     /** A node of the index counts for the subscription that has created it, and here once that is gone while others still need it. */
     private final HeapBudget.Share inheritedNodes;
 
+    private boolean isReleased;
+
     Interest(HeapBudget heap) {
         this.inheritedNodes = heap.newShare();
     }
@@ -247,7 +249,18 @@ public final class Interest {
         long before = index.nodeBytes();
         index.remove(entry);
         long freed = before - index.nodeBytes();
-        inheritedNodes.set(inheritedNodes.held() + entry.addedBytes() - freed);
+        inheritedNodes.set(isReleased ? 0 : inheritedNodes.held() + entry.addedBytes() - freed);
+    }
+
+    /** The account was removed. The server's own subscriptions end with it, so nobody would give back the nodes that they have inherited. */
+    void release() {
+        lock.lock();
+        try {
+            isReleased = true;
+            inheritedNodes.set(0);
+        } finally {
+            lock.unlock();
+        }
     }
 
     @SuppressWarnings("unchecked") // only add() sets the entry, and only to what its own index returned

@@ -36,6 +36,11 @@ public final class OutboundMessage {
         return copy;
     }
 
+    /** Lets go of the last message's sender, so that a closed connection does not stay reachable. */
+    public void forgetOrigin() {
+        view.origin(null);
+    }
+
     /** Begins a message that is routed to {@code subject}. */
     public OutboundMessage to(byte[] subject, int offset, int subjectSize) {
         length = 0;

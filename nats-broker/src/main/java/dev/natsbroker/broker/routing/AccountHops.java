@@ -69,9 +69,12 @@ final class AccountHops {
         hops.get(--depth).publisher = null; // must not keep a closed connection
     }
 
-    /** Drops the cached headers. */
+    /** Lets go of past requesters. Called between two messages. */
     void sweep() {
-        hops.forEach(hop -> hop.requesters.clear());
+        for (Crossing hop : hops) {
+            hop.requesters.clear();
+            hop.message.forgetOrigin();
+        }
     }
 
     /** Whether the message being published has already crossed an account boundary. */

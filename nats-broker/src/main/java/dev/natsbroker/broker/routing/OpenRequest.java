@@ -3,6 +3,7 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** An outstanding request to a service of another account. {@link OpenRequests} defines which thread may access it. */
@@ -13,7 +14,9 @@ final class OpenRequest {
     /** The ID by which responses refer to the request; negative while no response is expected. */
     final AtomicLong number = new AtomicLong(OpenRequests.TAKEN);
 
-    Account requester;
+    /** A slot keeps this until its next request, which may never come. */
+    AtomicReference<@Nullable Account> requester;
+
     ServiceResponses.Terms terms;
     byte[] reply = {};
     int replyLength;
@@ -26,7 +29,7 @@ final class OpenRequest {
     final AtomicLong lastNanos = new AtomicLong();
 
     OpenRequest(Account requester, ServiceResponses.Terms terms) {
-        this.requester = requester;
+        this.requester = requester.untilRemoved();
         this.terms = terms;
     }
 

@@ -61,7 +61,7 @@ final class OpenRequests {
             long number = drawNumber(random);
             OpenRequest slot = takeFreeSlot(number, requester, terms, now);
             if (slot != null) {
-                slot.requester = requester;
+                slot.requester = requester.untilRemoved();
                 slot.terms = terms;
                 slot.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
                 slot.number.setRelease(number);

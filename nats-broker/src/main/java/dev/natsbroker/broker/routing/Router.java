@@ -105,10 +105,12 @@ public final class Router {
         caches.values().forEach(MatchCache::clear);
     }
 
-    /** Releases what the caches hold of removed subscriptions and accounts. */
+    /** Releases what the caches hold of closed connections, and of removed subscriptions and accounts. */
     public void sweep() {
         recent.clear();
         hops.sweep();
+        withSender.forgetOrigin();
+        tracing.sweep();
         caches.values().forEach(MatchCache::sweep);
         caches.keySet().removeIf(Account::isRemoved);
     }

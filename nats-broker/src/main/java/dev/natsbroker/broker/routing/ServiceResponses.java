@@ -191,8 +191,11 @@ public final class ServiceResponses implements AccountBridge {
             return null;
         }
         try {
-            return new RequesterInterest(
-                    Arrays.copyOf(request.reply, request.replyLength), router.cacheOf(request.requester));
+            Account requester = request.requester.get();
+            return requester == null
+                    ? null
+                    : new RequesterInterest(
+                            Arrays.copyOf(request.reply, request.replyLength), router.cacheOf(requester));
         } finally {
             open.release(number, request, false);
         }
@@ -218,22 +221,33 @@ public final class ServiceResponses implements AccountBridge {
             return 0;
         }
         long now = router.time().nanoTime(clock);
-        boolean isInTime = !request.isOverdue(now);
-        if (isInTime && trace != null) {
-            trace.imported(request.requester.name(), response, Arrays.copyOf(request.reply, request.replyLength));
+        Account requester = request.isOverdue(now) ? null : request.requester.get();
+        if (requester != null && trace != null) {
+            trace.imported(requester.name(), response, Arrays.copyOf(request.reply, request.replyLength));
         }
-        if (!isInTime || (trace != null && trace.isOnly())) {
+        if (requester == null || (trace != null && trace.isOnly())) {
             open.release(number, request, false);
             return 0;
         }
         if (!request.terms.isSingle()) {
             request.lastNanos.setRelease(now);
         }
-        return respond(trace == null ? response : TracedDelivery.disabled(response), source, number, request, router);
+        return respond(
+                trace == null ? response : TracedDelivery.disabled(response),
+                source,
+                number,
+                request,
+                requester,
+                router);
     }
 
-    private int respond(Message response, MessageSource source, long number, OpenRequest request, Router router) {
-        Account requester = request.requester;
+    private int respond(
+            Message response,
+            MessageSource source,
+            long number,
+            OpenRequest request,
+            Account requester,
+            Router router) {
         ServiceLatency.Measurement measurement = request.measurement;
         boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
         AccountHops.Crossing crossing = router.hops().begin(requester.name());

@@ -49,6 +49,10 @@ public final class Tracing {
         return TraceHeaders.DISABLE.copy(message, disabled);
     }
 
+    void sweep() {
+        disabled.forgetOrigin();
+    }
+
     /** Starts the trace of a message that requests one; returns null if a reload has just removed the destination. */
     public @Nullable Trace begin(Message message, MatchCache matchCache, TracedConnection from) {
         byte[] destination = TraceHeaders.destination(message);

@@ -74,7 +74,9 @@ public final class InternalClient {
         if (watcher != null) {
             watcher.published(message);
         }
-        return loop.context().router().publish(message, matchCache, source) > 0;
+        boolean isAccepted = loop.context().router().publish(message, matchCache, source) > 0;
+        message.origin(null); // the loop reuses the message, which must not keep a closed connection
+        return isAccepted;
     }
 
     /** Subscribes; the receiver runs on the loop, and may still get messages after {@link #unsubscribe}. */
