@@ -126,10 +126,11 @@ final class OutboundGateway extends Gateway {
 
     @Override
     public void onInterestEnded(PeerInterest interest) {
-        GatewayLink link = find(interest);
-        if (link == null) {
-            unknown.remove(nameOf(interest), interest);
-        } else {
+        // It may be in either: this loop learns only later that an account was added or removed.
+        String account = nameOf(interest);
+        unknown.remove(account, interest);
+        GatewayLink link = links.get(account);
+        if (link != null) {
             link.remote().remove(interest);
         }
     }

@@ -307,10 +307,11 @@ final class Route extends PeerSession {
 
     @Override
     public void onInterestEnded(PeerInterest interest) {
-        RouteLink account = find(interest.account());
-        if (account == null) {
-            unknown.remove(nameOf(interest.account()), interest);
-        } else {
+        // It may be in either: this loop learns only later that an account was added.
+        String name = nameOf(interest.account());
+        unknown.remove(name, interest);
+        RouteLink account = accounts.get(name);
+        if (account != null) {
             account.remote().remove(interest);
         }
     }
