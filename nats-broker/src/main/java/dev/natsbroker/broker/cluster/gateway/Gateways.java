@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The set of clusters is owned by one event loop; everything else may be queried from any thread.
  */
 public final class Gateways implements AutoCloseable {
+    private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** The commands in the field {@code gateway_cmd} of INFO. */
     static final int GOSSIP = 1;
 
@@ -384,11 +387,20 @@ public final class Gateways implements AutoCloseable {
     /** Starts accepting gateway connections, and connects to the configured clusters. */
     public void start() {
         port.accept(socket -> opened(socket, null));
+        owner.run(this::keepSweeping);
         owner.run(() -> options().remotes().forEach(remote -> {
             if (!remote.name().equals(name())) {
                 add(remote.name(), remote.urls(), true).dialer().start(0);
             }
         }));
+    }
+
+    /** Otherwise an account without new subscriptions would keep its last ones. */
+    private void keepSweeping() {
+        if (!isStopped) {
+            owner.timers().after(SWEEP_NANOS, this::keepSweeping);
+            recent.values().forEach(RecentInterest::sweep);
+        }
     }
 
     /** Stops dialing, and closes the port and all connections. */

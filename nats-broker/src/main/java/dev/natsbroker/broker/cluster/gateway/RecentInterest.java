@@ -17,8 +17,6 @@ import java.util.function.Predicate;
 /** Briefly remembers the recent subscriptions of one account's clients and leaf nodes, which other clusters may not know of yet. Thread-safe. */
 final class RecentInterest implements InterestListener {
     private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** The number of entries at which expired ones are evicted. */
-    private static final int CROWDED = 1_024;
 
     /** Leaf nodes and service imports send their requests through this server, too. */
     private static final Predicate<Subscription> OF_CLIENTS = subscription -> subscription.isOfReceiver()
@@ -28,10 +26,12 @@ final class RecentInterest implements InterestListener {
     private final BrokerClock clock;
     private final Map<String, Long> added = new ConcurrentHashMap<>();
     private volatile long latestNanos;
+    private volatile long sweptNanos;
 
     private RecentInterest(BrokerClock clock) {
         this.clock = clock;
         this.latestNanos = clock.nanoTime() - MEMORY_NANOS - 1;
+        this.sweptNanos = clock.nanoTime();
     }
 
     /** Starts tracking the subscriptions of {@code account}. */
@@ -50,12 +50,19 @@ final class RecentInterest implements InterestListener {
     public void changed(InterestKey key, int before, int count) {
         if (before == 0 && key.queue() == null) {
             long now = clock.nanoTime();
-            if (added.size() >= CROWDED) {
-                added.values().removeIf(since -> now - since > MEMORY_NANOS);
+            if (now - sweptNanos > MEMORY_NANOS) {
+                sweep();
             }
             added.put(text(key.subject(), 0, key.subject().length), now);
             latestNanos = now;
         }
+    }
+
+    /** Drops the subjects that are no longer recent. */
+    void sweep() {
+        long now = clock.nanoTime();
+        sweptNanos = now;
+        added.values().removeIf(since -> now - since > MEMORY_NANOS);
     }
 
     /**
