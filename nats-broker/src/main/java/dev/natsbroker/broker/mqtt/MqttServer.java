@@ -87,7 +87,7 @@ public final class MqttServer {
         }
         MqttLoop loop = loops.get(0).loop();
         loop.after(AccountSessions.SWEEP_INTERVAL, this::sweep);
-        accounts.keySet().removeIf(Account::isRemoved);
+        accounts.values().removeIf(AccountSessions::endIfRemoved);
         for (Account account : clients.accounts().all()) {
             if (accounts.containsKey(account) || AccountSessions.areStored(account, options.get())) {
                 sessionsOf(account, loop).sweep();

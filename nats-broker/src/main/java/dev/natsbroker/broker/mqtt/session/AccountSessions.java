@@ -72,6 +72,15 @@ public final class AccountSessions {
         sweeperLoop.execute(areStored(account, sweeperLoop.options()) ? sweeper::tick : sweeper::forget);
     }
 
+    /** Gives back what the kept sessions hold of the heap budget, if the account was removed and its connections have ended; returns whether so. */
+    public boolean endIfRemoved() {
+        boolean hasEnded = account.isRemoved() && leases.isEmpty();
+        if (hasEnded) {
+            sweeperLoop.execute(sweeper::forget);
+        }
+        return hasEnded;
+    }
+
     /** Completes when the present sessions are released. */
     public CompletableFuture<Void> allReleased() {
         return CompletableFuture.allOf(
