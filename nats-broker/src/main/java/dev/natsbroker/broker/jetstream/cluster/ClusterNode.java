@@ -221,6 +221,7 @@ public final class ClusterNode {
             return;
         }
         report(present, ++ticks % USAGE_TICKS == 0);
+        livePeers.forgetFormer(present.serverNames()).forEach(releases::forget);
         present.heard();
         present.review(takeover);
         String conflict = takeover.isWorking() ? others.conflict(livePeers) : conflict();
@@ -501,6 +502,7 @@ public final class ClusterNode {
     private void warn(String about, String problem, Duration interval) {
         Long last = warnedAt.get(about);
         if (last == null || parts.clusterClock().hasPassed(interval, last)) {
+            warnedAt.values().removeIf(at -> parts.clusterClock().hasPassed(CLOCK_WARNING_INTERVAL, at)); // the longest
             warnedAt.put(about, parts.clusterClock().nanoTime());
             setup.log().warn("JetStream: " + problem);
         }

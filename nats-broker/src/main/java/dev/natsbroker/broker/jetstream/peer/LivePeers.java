@@ -19,6 +19,9 @@ public final class LivePeers {
     /** For this long after a start or an absence, a server may still be applying its logs and compiling its code. */
     private static final Duration WARM_UP = Duration.ofMinutes(1);
 
+    /** A server that is no member is forgotten after this silence. Each that is replaced may have a new name. */
+    private static final Duration FORMER_SILENCE = Duration.ofMinutes(10);
+
     private record Heard(Heartbeat heartbeat, List<Usage> usage, long atNanos) {}
 
     private final ClusterClock clusterClock;
@@ -50,6 +53,16 @@ public final class LivePeers {
         if (heartbeat.bootstrapRecord() != null) {
             rescuedAt.merge(heartbeat.bootstrapRecord(), heartbeat.recovery().rescuedAt(), Math::max);
         }
+    }
+
+    /** Forgets the servers that are not among the {@code members} and have long been silent; returns their names. */
+    public List<String> forgetFormer(Set<String> members) {
+        List<String> former = servers.keySet().stream()
+                .filter(name -> !members.contains(name) && silentNanos(name) > FORMER_SILENCE.toNanos())
+                .toList();
+        former.forEach(servers::remove);
+        former.forEach(cameBackAt::remove);
+        return former;
     }
 
     /** The latest revision of a cluster's catalog at which replicas were abandoned, as reported by any server. */
@@ -112,7 +125,7 @@ public final class LivePeers {
         return heard == null ? ReplicaProgress.UNKNOWN : heard.heartbeat.progressOf(group);
     }
 
-    /** The last heartbeat of a server, however old; null if it has not been heard since this one started. */
+    /** The last heartbeat of a server, however old; null if it has not been heard since this one started, or is forgotten. */
     public @Nullable Heartbeat lastOf(String server) {
         Heard heard = servers.get(server);
         return heard == null ? null : heard.heartbeat;

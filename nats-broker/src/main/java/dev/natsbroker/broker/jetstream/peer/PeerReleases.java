@@ -73,6 +73,11 @@ public final class PeerReleases {
         }
     }
 
+    /** Forgets which release was reported for a server that has left for good. */
+    public void forget(String server) {
+        reported.remove(server);
+    }
+
     private boolean isRunning(Heard heard) {
         Duration silenceMax = heard.release.isRefused() ? REFUSED_SILENCE_MAX : ADMITTED_SILENCE_MAX;
         return !heard.isGone && !clusterClock.hasPassed(clusterClock.scaled(silenceMax), heard.atNanos);

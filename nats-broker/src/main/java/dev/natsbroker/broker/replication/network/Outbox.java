@@ -61,6 +61,11 @@ final class Outbox {
         }
     }
 
+    /** Whether it is empty, and its server is out of reach. */
+    boolean isUnused() {
+        return waiting.isEmpty() && !peerLinks.areAny();
+    }
+
     private void callLoop() {
         if (!waiting.isEmpty() && isServed.compareAndSet(false, true)) {
             loop.tryExecute(this::serve);

@@ -73,6 +73,17 @@ final class PeerLinks {
         return credit;
     }
 
+    /** Whether any server subscribes to the address. Any thread. */
+    boolean areAny() {
+        var matches = interest.match(anySubject, 0, anySubject.length);
+        for (int i = 0; i < matches.plainCount(); i++) {
+            if (Arrays.equals(matches.plain(i).subject(), filter)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private List<OutboundLink> links() {
         if (seenChanges != interest.changes()) {
             seenChanges = interest.changes();

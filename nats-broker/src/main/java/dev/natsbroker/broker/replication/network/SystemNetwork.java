@@ -69,6 +69,10 @@ public final class SystemNetwork implements PeerNetwork, AutoCloseable {
     @Override
     public void send(String server, String topic, List<ByteBuffer> parts) {
         if (!isClosed) {
+            if (!outboxes.containsKey(server)) {
+                // A new server may replace one of another name, whose outbox keeps a buffer and the closed route.
+                outboxes.values().removeIf(Outbox::isUnused);
+            }
             outboxes.computeIfAbsent(server, name -> new Outbox(sender, addressOf(hash(name))))
                     .add(topic, parts);
         }
