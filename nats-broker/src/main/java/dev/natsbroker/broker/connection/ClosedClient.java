@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,8 @@ public record ClosedClient(ClientSnapshot client, CloseReason reason, Instant st
     /** The heap of the parts whose size the client has chosen. */
     long textBytes() {
         long bytes = lengthOf(client.name(), client.lang(), client.version(), client.user(), client.mqttClient());
+        SignedUser signed = client.signed();
+        bytes += signed == null ? 0 : lengthOf(signed.jwt());
         for (ClientSnapshot.SubscriptionSnapshot each : client.subscriptionList()) {
             bytes += SUBSCRIPTION_BYTES + lengthOf(each.subject(), each.queue(), each.sid());
         }

@@ -5,7 +5,9 @@ import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +34,9 @@ final class RevocationCheck {
     private final BrokerClock clock;
     private final ServerLog log;
     private final OcspClient responders = new OcspClient();
-    private final Map<X509Certificate, OcspResponse> kept = new ConcurrentHashMap<>();
+
+    /** By the digests of the certificates, which take several kilobytes each once they are parsed. */
+    private final Map<ByteBuffer, OcspResponse> kept = new ConcurrentHashMap<>();
 
     RevocationCheck(OcspPeerOptions options, PeerChains chains, BrokerClock clock, ServerLog log) {
         this.options = options;
@@ -71,7 +75,7 @@ final class RevocationCheck {
         if (responder == null) {
             return CompletableFuture.completedFuture(NO_PROBLEM);
         }
-        OcspResponse known = kept.get(link.certificate());
+        OcspResponse known = kept.get(digestOf(link.certificate()));
         if (known != null && isCurrent(known)) {
             return CompletableFuture.completedFuture(judge(link, known, onInvalid));
         }
@@ -115,7 +119,15 @@ final class RevocationCheck {
             kept.values().removeIf(old -> !isCurrent(old));
         }
         if (kept.size() < KEPT_MAX) {
-            kept.put(certificate, response);
+            kept.put(digestOf(certificate), response);
+        }
+    }
+
+    private static ByteBuffer digestOf(X509Certificate certificate) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Cannot compute the digest of a certificate", e);
         }
     }
 

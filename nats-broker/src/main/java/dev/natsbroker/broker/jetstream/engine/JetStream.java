@@ -301,6 +301,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 .thenComposeAsync(
                         before -> {
                             accounts.remove(account.name(), account);
+                            root.forgetAccount(account.name());
                             return isClustered
                                     ? CompletableFuture.<Void>completedFuture(null)
                                     : activation.stop(account);

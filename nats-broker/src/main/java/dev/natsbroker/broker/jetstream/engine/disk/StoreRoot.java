@@ -125,6 +125,11 @@ public final class StoreRoot implements AutoCloseable {
         durableAccounts.add(account);
     }
 
+    /** Forgets that the directory of an account that has lost JetStream exists. */
+    public void forgetAccount(String account) {
+        durableAccounts.remove(account);
+    }
+
     private static Path streams(Path account) {
         return account.resolve("streams");
     }
