@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import subprocess
-from typing import Any
+from typing import Any, Callable, Sequence
 
 from servers import Failure, Workspace
 
@@ -29,8 +29,13 @@ class Application:
         self.workspace, self.name = workspace, name
         self.process = start(workspace, [java, "-cp", classpath, f"{PACKAGE}.{name}", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
-    def run(self, step: str, log: str, count: int = 1, size: int = 128) -> None:
+    def run(self, step: str, log: str, count: int = 1, size: int = 128, clocks: Callable[[], Sequence[float]] = tuple) -> list[float]:
+        """Returns how far the clocks have moved during the timed part of the step: all of it, unless the application marks a part."""
         assert self.process.stdout
+        marks = {"start": clocks()}
         print(step, log, count, size, file=self.process.stdin, flush=True)
-        if "done\n" not in iter(self.process.stdout.readline, ""):
-            raise failure(self.workspace, f"{self.name} has ended in the step {step}")
+        for line in iter(self.process.stdout.readline, ""):
+            marks[line.strip()] = clocks()
+            if "done" in marks:
+                return [end - begin for begin, end in zip(marks.get("begin", marks["start"]), marks.get("end", marks["done"]))]
+        raise failure(self.workspace, f"{self.name} has ended in the step {step}")

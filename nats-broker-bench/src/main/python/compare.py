@@ -1,16 +1,14 @@
 """Compares this server with another one, as standalone servers or as clusters of three.
 
-Both sides run at once, and each is idle while the other is measured. A scenario runs once unmeasured on each, then alternately; the results are
-medians. `ns` is the CPU time per message of all servers of a side. A ratio above 1 means that ours is better. Where publishers wait, the
-floor is the rate of one round trip and one fdatasync for all messages in flight, without any replication.
+Both sides run at once, and each is idle while the other is measured. A scenario runs unmeasured on each, then alternately; the results are
+medians. A round repeats the scenario until it has run for two seconds. `ns` is the CPU time per message of all servers of a side. A ratio above 1
+means that ours is better.
 """
 import argparse
-import re
 import statistics
 import sys
 from typing import NamedTuple, Optional
 
-from floor import measure_floor
 from servers import HOST, Failure, LoadGenerator, Workspace, add_selection, free_ports, page, selected, wait_until
 
 
@@ -62,6 +60,7 @@ CLUSTER = {
     "r3threads32": Scenario(30_000, "jspub --window 32 --size 1024 --replicas 3", waiters=32),
 }
 KEYS = 10_000
+LEAST_SECONDS = 2
 CLUSTER_SIZE = 3
 MEMBER = """
 server_name: {side}{number}
@@ -105,9 +104,23 @@ def run(generator, servers, scenario, scale):
     return generator.run(servers, f"{arguments} --msgs {scenario.count(scale)} --seconds 60")
 
 
+def least_seconds(scale):
+    """How long a measurement lasts at least. A trial run is shorter."""
+    return LEAST_SECONDS if scale >= 1 else 0
+
+
+def repeat(generator, servers, scenario, options):
+    """Each figure is the mean of the runs, which have the same number of messages. Without a warm-up, only the first run is of interest."""
+    runs = [run(generator, servers, scenario, options.scale)]
+    while options.warm_up and sum(each["secs"] for each in runs) < least_seconds(options.scale):
+        runs.append(run(generator, servers, scenario, options.scale))
+    means = {key: statistics.mean(each[key] for each in runs) for key in ("server_ns_per_msg", "p50_us", "p99_us") if key in runs[0]}
+    return {**means, "msgs_per_sec": statistics.harmonic_mean([each["msgs_per_sec"] for each in runs])}
+
+
 def measure(generator, sides, scenario, options):
     """The results of each side, without those of the warm-up."""
-    rounds = [[run(generator, side, scenario, options.scale) for side in sides] for _ in range(options.warm_up + options.rounds)]
+    rounds = [[repeat(generator, side, scenario, options) for side in sides] for _ in range(options.warm_up + options.rounds)]
     return list(zip(*rounds[options.warm_up:]))
 
 
@@ -127,19 +140,13 @@ def print_row(name, results):
                          ratio(peer_cost, cost), latencies("p50_us"), latencies("p99_us")), flush=True)
 
 
-def print_floor(folder, scenario, scale):
-    size = int(re.search(r"--size (\d+)", scenario.arguments)[1])
-    floor = measure_floor(folder, scenario.count(scale), size, scenario.waiters)
-    print(f"{'  floor':<12}{floor.rate(scenario.waiters):>12,.0f}  {floor}", flush=True)
-
-
 def main():
     kind, ours, *arguments = sys.argv[1:]
     scenarios, start = {"load": (SINGLE, start_single), "cluster": (CLUSTER, start_cluster)}[kind]
     parser = argparse.ArgumentParser(prog=f"run.sh {kind}", description=__doc__)
     parser.add_argument("peer", help="the executable to compare with")
     parser.add_argument("rounds", type=int, nargs="?", default=3)
-    parser.add_argument("--warm-up", type=int, default=1, metavar="ROUNDS", help="rounds that are not measured; 0 shows a server's first messages")
+    parser.add_argument("--warm-up", type=int, default=3, metavar="ROUNDS", help="rounds that are not measured; 0 shows a server's first messages")
     parser.add_argument("--sync-always", action="store_true", help="sync_interval: always on both sides")
     add_selection(parser)
     options = parser.parse_args(arguments)
@@ -157,8 +164,6 @@ def main():
                 for side in sides:
                     run(generator, side, scenarios[scenario.reads], options.scale)
             print_row(name, measure(generator, sides, scenario, options))
-            if scenario.waiters:
-                print_floor(workspace.folder, scenario, options.scale)
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
 """Compares a Spring application on this server with an application on Apache Kafka. Each writes one ordered log, and reads it.
 
-All sides run at once, and take turns in each round, after two rounds that are not measured; the results are medians. `server` and `app` are the
+All sides run at once, and take turns in each round, after rounds that are not measured; the results are medians. `server` and `app` are the
 CPU time per message in ns, of all servers and of the application. Kafka's defaults do not sync; `kafka-sync` syncs before each acknowledgement, as
 ours does. `kafka-share` reads with a share group, which tracks single messages as ours does. Kafka comes from Maven Central, in the version of its
-client on the class path. In the step `one` a thread waits for each acknowledgement, and in `threads` 32 do. Their floors are measured in each round
-too: a round trip between two processes, and one fdatasync.
+client on the class path. In the step `one` a thread waits for each acknowledgement, and in `threads` 32 do. A step is repeated until it has run for two
+seconds. Reading is timed without the reader's startup, its final commit and its shutdown. `--scale 2` should change no rate by more than a fifth.
 """
 import argparse
 import contextlib
@@ -18,18 +18,17 @@ import time
 from pathlib import Path
 
 from application import Application, failure, start
-from compare import start_cluster, start_single
-from floor import Floor, measure_floor
+from compare import least_seconds, start_cluster, start_single
 from processor import cpu_seconds
 from servers import HOST, Failure, Workspace, add_selection, free_ports, selected, wait_until
 
 SIDES = ["kafka", "kafka-sync", "kafka-share", "ours"]
-WARM_UP = 2
+WARM_UP = 4
+STEPS = ["write", "read", "each", "one", "threads"]
 MESSAGES = 1_000_000
 BYTES = 256_000_000
 SINGLE_MESSAGES = 2_000
 MESSAGES_OF_THREADS = 64_000
-WAITERS = {"one": 1, "threads": 32}  # as in Log.java
 COLUMNS = "{:<12}{:<8}{:>12}{:>12}{:>12}"
 POM = """<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>kafka</artifactId><version>1</version><dependencies>
 <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>{version}</version></dependency>
@@ -107,26 +106,35 @@ class Side:
     """The servers of one system, and its application."""
 
     def __init__(self, workspace, name, options):
-        self.name, self.size = name, options.size
+        self.name, self.size, self.least_seconds = name, options.size, least_seconds(options.scale)
         self.servers, self.application = start_side(workspace, name, options)
 
     def round(self, log, counts):
         """For each step: messages a second, and ns per message of all servers, of the application, and of each server from the busiest down."""
         os.sync()  # what another side has left in the page cache
-        self._run("create", log)
-        figures = {step: self._run(step, log, count) for step, count in counts.items() if self._has(step)}
-        self._run("delete", log)
+        self.application.run("create", log)
+        figures, written = {}, 0
+        for step, count in counts.items():
+            if self._has(step):
+                messages, (seconds, of_application, *of_servers) = self._repeat(step, log, written if step in ("read", "each") else count)
+                written += messages if step == "write" else 0
+                costs = sum(of_servers), of_application, *sorted(of_servers, reverse=True)
+                figures[step] = messages / seconds, *(each * 1e9 / messages for each in costs)
+        self.application.run("delete", log)
         return figures
 
     def _has(self, step):
         """A share group has one way to read, and changes nothing for a producer."""
         return self.name != "kafka-share" or step in ("write", "read")
 
-    def _run(self, step, log, count=1):
-        before = self._clocks()
-        self.application.run(step, log, count, self.size)
-        seconds, of_application, *of_servers = (end - begin for begin, end in zip(before, self._clocks()))
-        return count / seconds, *(each * 1e9 / count for each in (sum(of_servers), of_application, *sorted(of_servers, reverse=True)))
+    def _repeat(self, step, log, count):
+        """Returns the number of messages, and how far the clocks have moved."""
+        passes = []
+        while not passes or sum(each[0] for each in passes) < self.least_seconds:
+            passes.append(self.application.run(step, log, count, self.size, self._clocks))
+            if step in ("read", "each"):
+                self.application.run("rewind", log)
+        return count * len(passes), [sum(each) for each in zip(*passes)]
 
     def _clocks(self):
         return time.monotonic(), cpu_seconds(self.application.process), *map(cpu_seconds, self.servers)
@@ -140,6 +148,8 @@ def main():
     parser.add_argument("--partitions", type=int, default=1, help="with more than one, the messages have 1,000 keys")
     parser.add_argument("--size", type=int, default=128, metavar="BYTES", help="of a message")
     parser.add_argument("--property", action="append", default=[], metavar="NAME=VALUE", help="of the Spring application")
+    parser.add_argument("--warm-up", type=int, default=WARM_UP, metavar="ROUNDS", help="rounds that are not measured; %(default)s by default")
+    parser.add_argument("--steps", default=",".join(STEPS), metavar="NAME,NAME", help="reading needs write; %(default)s by default")
     add_selection(parser)
     ours, java, classpath, *arguments = sys.argv[1:]
     options = parser.parse_args(arguments, argparse.Namespace(ours=ours, java=java, classpath=classpath))
@@ -148,22 +158,20 @@ def main():
     many = max(1, int(options.scale * min(MESSAGES, BYTES // options.size)))
     counts = {"write": many, "read": many, "each": many, "one": max(1, int(options.scale * SINGLE_MESSAGES)),
               "threads": max(1, int(options.scale * min(MESSAGES_OF_THREADS, BYTES // options.size)))}
+    steps = options.steps.split(",")
+    if not set(steps) <= set(STEPS) or ({"read", "each"} & set(steps) and "write" not in steps):
+        parser.error(f"the steps {options.steps} must be among {', '.join(STEPS)}, and include write if they read")
+    counts = {step: counts[step] for step in STEPS if step in steps}
 
     with contextlib.ExitStack() as running:
         sides = [Side(running.enter_context(Workspace()), name, options) for name in names]
-        folder, rounds, floors = running.enter_context(Workspace()).new_folder(), [], []
-        for number in range(WARM_UP + options.rounds):
-            rounds.append([side.round(f"L{number}", counts) for side in sides])
-            floors.append({step: measure_floor(folder, counts[step], options.size, group) for step, group in WAITERS.items()})
+        rounds = [[side.round(f"L{number}", counts) for side in sides] for number in range(options.warm_up + options.rounds)]
 
     print(COLUMNS.format("side", "step", "messages/s", "server", "app"))
-    for name, results in zip(names, zip(*rounds[WARM_UP:])):
+    for name, results in zip(names, zip(*rounds[options.warm_up:])):
         for step in results[0]:
             medians = [f"{statistics.median(figures):,.0f}" for figures in zip(*(result[step] for result in results))]
             print(COLUMNS.format(name, step, *medians), "  each server: " + " ".join(medians[3:]) if options.servers > 1 else "")
-    for step, group in WAITERS.items():
-        floor = Floor(*map(statistics.median, zip(*(each[step] for each in floors[WARM_UP:]))))
-        print(COLUMNS.format("floor", step, f"{floor.rate(group):,.0f}", "", "").rstrip(), f"  {floor}")
 
 
 if __name__ == "__main__":

@@ -8,11 +8,11 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from floor import PAGE
 from steady import Row
 from steady.latency import percentiles
 
 SECTOR = 512
+PAGE = 4096
 
 
 def device_counts(folder: Path) -> Counter[str]:

@@ -17,7 +17,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Log} on a topic with one partition, with Kafka's own client and its defaults. Its arguments are those of {@link LogApp}. */
+/** A {@link Log} on a topic, with Kafka's own client and its defaults. Its arguments are those of {@link LogApp}. */
 public class KafkaLog implements Log {
     static final String SERVERS = "bootstrap.servers";
 
@@ -32,6 +32,8 @@ public class KafkaLog implements Log {
 
     /** By default a lone record waits 5 ms for others. */
     private final KafkaProducer<byte[], byte[]> immediate;
+
+    private int rewinds;
 
     KafkaLog(String address, short replicas, int partitions) {
         this.address = address;
@@ -90,7 +92,7 @@ public class KafkaLog implements Log {
     }
 
     @Override
-    public void read(String name, int count) {
+    public void read(String name, int count) throws Exception {
         consume(name, "batches", count);
     }
 
@@ -102,20 +104,32 @@ public class KafkaLog implements Log {
 
     private void consume(String topic, String reader, int count) {
         Map<String, Object> settings =
-                Map.of(SERVERS, address, "group.id", topic + reader, "auto.offset.reset", "earliest");
+                Map.of(SERVERS, address, "group.id", groupOf(topic + reader), "auto.offset.reset", "earliest");
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(IntStream.range(0, partitions)
                     .mapToObj(i -> new TopicPartition(topic, i))
                     .toList());
+            consumer.assignment().forEach(consumer::position); // finds the coordinator and the leaders
+            Log.beginTiming();
             int unread = count;
             while (unread > 0) {
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
                     unread -= record.value().length > 0 ? 1 : 0;
                 }
             }
+            Log.endTiming();
             consumer.commitSync();
         }
+    }
+
+    final String groupOf(String reader) {
+        return reader + '-' + rewinds;
+    }
+
+    @Override
+    public void rewind(String name) {
+        rewinds++;
     }
 
     @Override

@@ -1,10 +1,8 @@
 package dev.natsbroker.bench.spring;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -18,8 +16,6 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** A {@link KafkaLog} that is read by a share group, which tracks and retries single records as a JetStream consumer does. */
 public final class KafkaShareLog extends KafkaLog {
-    private final Map<String, KafkaShareConsumer<byte[], byte[]>> consumers = new HashMap<>();
-
     private KafkaShareLog(String address, short replicas, int partitions) {
         super(address, replicas, partitions);
     }
@@ -39,20 +35,6 @@ public final class KafkaShareLog extends KafkaLog {
                 .get();
     }
 
-    /** Joining a group takes seconds, which are not to be measured. So this returns when a first record has arrived. */
-    @Override
-    public void create(String name) throws Exception {
-        super.create(name);
-        startAtEarliest(name);
-        Map<String, Object> settings = Map.of(SERVERS, address, "group.id", name);
-        KafkaShareConsumer<byte[], byte[]> consumer =
-                new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        consumers.put(name, consumer);
-        consumer.subscribe(List.of(name));
-        writeAndWait(name, 0, new byte[1]);
-        read(name, 1);
-    }
-
     private void startAtEarliest(String group) throws Exception {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
         AlterConfigOp change =
@@ -60,26 +42,28 @@ public final class KafkaShareLog extends KafkaLog {
         admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
     }
 
-    /** Each poll acknowledges the records of the one before. */
+    /** Each poll acknowledges the records of the one before. Joining a group takes seconds, so the timing begins with the first records. */
     @Override
-    public void read(String name, int count) {
-        KafkaShareConsumer<byte[], byte[]> consumer = Objects.requireNonNull(consumers.get(name));
-        int unread = count;
-        while (unread > 0) {
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
-                unread -= record.value().length > 0 ? 1 : 0;
+    public void read(String name, int count) throws Exception {
+        startAtEarliest(groupOf(name));
+        Map<String, Object> settings = Map.of(SERVERS, address, "group.id", groupOf(name));
+        try (KafkaShareConsumer<byte[], byte[]> consumer =
+                new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.subscribe(List.of(name));
+            for (int unread = count; unread > 0; ) {
+                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
+                    if (unread == count) {
+                        Log.beginTiming();
+                    }
+                    unread -= record.value().length > 0 ? 1 : 0;
+                }
+            }
+            Log.endTiming();
+            for (Optional<KafkaException> failure : consumer.commitSync().values()) {
+                if (failure.isPresent()) {
+                    throw failure.get();
+                }
             }
         }
-        for (Optional<KafkaException> failure : consumer.commitSync().values()) {
-            if (failure.isPresent()) {
-                throw failure.get();
-            }
-        }
-    }
-
-    @Override
-    public void delete(String name) throws Exception {
-        Objects.requireNonNull(consumers.remove(name)).close();
-        super.delete(name);
     }
 }

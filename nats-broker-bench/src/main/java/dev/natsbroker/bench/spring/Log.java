@@ -27,13 +27,26 @@ interface Log {
     /** Writes one message, whose key follows from {@code index}. Thread-safe. */
     void writeAndWait(String name, int index, byte[] payload) throws Exception;
 
-    /** Reads from the start, in batches. */
+    /** Reads from the start, in batches. Only the part between {@link #beginTiming} and {@link #endTiming} is measured. */
     void read(String name, int count) throws Exception;
 
     /** Reads from the start, with one call for each message. */
     void readEach(String name, int count) throws Exception;
 
+    /** Forgets what has been read, so that the next reader starts at the first message again. */
+    void rewind(String name) throws Exception;
+
     void delete(String name) throws Exception;
+
+    /** Called when a reader has been set up, and has joined its group. */
+    static void beginTiming() {
+        System.out.println("begin");
+    }
+
+    /** Called when a reader has handled the last message, before its final commit and its shutdown. */
+    static void endTiming() {
+        System.out.println("end");
+    }
 
     /** Runs the commands on standard input, one on each line, and prints {@code done} after each. */
     default void serve() throws Exception {
@@ -52,10 +65,11 @@ interface Log {
             case "threads" -> writeOneByOne(THREADS, words[1], Integer.parseInt(words[2]), payload(words[3]));
             case "read" -> read(words[1], Integer.parseInt(words[2]));
             case "each" -> readEach(words[1], Integer.parseInt(words[2]));
+            case "rewind" -> rewind(words[1]);
             case "delete" -> delete(words[1]);
             default ->
                 throw new IllegalArgumentException("The command is '" + words[0]
-                        + "', but must be create, write, one, threads, read, each or delete");
+                        + "', but must be create, write, one, threads, read, each, rewind or delete");
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
@@ -44,7 +45,9 @@ public final class LogApp implements Log {
     private final String[] keyed =
             IntStream.range(0, KEYS).mapToObj(i -> "log.k" + i).toArray(String[]::new);
     private final int replicas;
-    private volatile CountDownLatch unread = new CountDownLatch(0);
+    private final AtomicInteger handled = new AtomicInteger();
+    private volatile int expected;
+    private volatile CountDownLatch finished = new CountDownLatch(0);
 
     LogApp(
             JetStreamOperations jetStream,
@@ -128,20 +131,36 @@ public final class LogApp implements Log {
 
     @JetStreamListener(id = BATCHES, stream = STREAM, consumer = BATCHES, batch = true, autoStartup = "false")
     void onBatch(List<byte[]> payloads) {
-        payloads.forEach(this::onMessage);
+        int count = 0;
+        for (byte[] payload : payloads) {
+            count += payload.length > 0 ? 1 : 0;
+        }
+        count(count);
     }
 
     @JetStreamListener(id = EACH, stream = STREAM, consumer = EACH, autoStartup = "false")
     void onMessage(byte[] payload) {
-        if (payload.length > 0) {
-            unread.countDown();
+        count(payload.length > 0 ? 1 : 0);
+    }
+
+    /** A listener creates its consumers when it starts, so the timing begins with the first messages. */
+    private void count(int messages) {
+        int total = handled.addAndGet(messages);
+        if (total == messages) {
+            Log.beginTiming();
+        }
+        if (total == expected) {
+            Log.endTiming();
+            finished.countDown();
         }
     }
 
     private void consume(String listener, int count) throws Exception {
-        unread = new CountDownLatch(count);
+        handled.set(0);
+        expected = count;
+        finished = new CountDownLatch(1);
         listeners.start(listener);
-        unread.await();
+        finished.await();
         while (acknowledged(listener) < count) {
             Thread.sleep(1);
         }
@@ -159,6 +178,15 @@ public final class LogApp implements Log {
 
     private List<String> streams() {
         return partitioning == null ? List.of(STREAM) : partitioning.streams();
+    }
+
+    @Override
+    public void rewind(String name) throws Exception {
+        for (String stream : streams()) {
+            for (String consumer : management().getConsumerNames(stream)) {
+                management().deleteConsumer(stream, consumer);
+            }
+        }
     }
 
     @Override
