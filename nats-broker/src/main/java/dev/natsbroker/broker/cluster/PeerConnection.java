@@ -271,11 +271,16 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public boolean waitsFor(LinkBacklog target) {
         boolean passesThrough = switch (connectionKind) {
-            case ROUTE -> target.kind() == ConnectionKind.LEAF;
-            case GATEWAY -> target.kind() != ConnectionKind.GATEWAY;
+            case ROUTE -> false;
+            case GATEWAY -> target.kind() == ConnectionKind.ROUTE;
             default -> !link.has(target);
         };
         return passesThrough && target.isOverfull();
+    }
+
+    @Override
+    public boolean isShared() {
+        return connectionKind == ConnectionKind.ROUTE || connectionKind == ConnectionKind.GATEWAY;
     }
 
     @Override

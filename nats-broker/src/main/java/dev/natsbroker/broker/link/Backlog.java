@@ -112,6 +112,9 @@ final class Backlog implements LinkBacklog {
 
     private boolean hasSpaceForServer(long stagedBytes, long expected, DeliveryBatch batch) {
         PausableSender sender = batch.sender();
+        if (kind == ConnectionKind.LEAF && sender != null && sender.isShared()) {
+            return true; // one slow leaf node must not delay a whole cluster; it is closed if the memory runs out
+        }
         boolean isFull = isFullWith(stagedBytes);
         if (sender != null && !sender.acceptsStalls()) {
             return !isFull;

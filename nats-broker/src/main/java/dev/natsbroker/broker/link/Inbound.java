@@ -44,6 +44,11 @@ public final class Inbound implements PausableSender {
             return link.isFull();
         }
 
+        /** See {@link PausableSender#isShared}. */
+        default boolean isShared() {
+            return false;
+        }
+
         /** The peer was stalled for its receivers. */
         void stalled(long nanos);
 
@@ -226,6 +231,11 @@ public final class Inbound implements PausableSender {
     @Override
     public boolean acceptsStalls() {
         return link.limits().stallFastProducers();
+    }
+
+    @Override
+    public boolean isShared() {
+        return reader.isShared();
     }
 
     @Override

@@ -7,6 +7,11 @@ public interface PausableSender {
         return true;
     }
 
+    /** True for a route or gateway, whose pause delays the clients of all its accounts. */
+    default boolean isShared() {
+        return false;
+    }
+
     /** The full {@code link} has accepted the current message, and the next ones should wait. */
     void waitFor(LinkBacklog link);
 }

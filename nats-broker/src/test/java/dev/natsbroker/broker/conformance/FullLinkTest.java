@@ -355,13 +355,31 @@ class FullLinkTest {
 
     @Test
     void shouldPauseTheLinkFromWhichTheMessagesArrive() {
+        EmbeddedServer hub = startSmall(Kind.LEAF.accepting("compression: off") + LONG_DEADLINE);
+        FreezableLine line = keep(new FreezableLine(hub.leafNodePort()));
+        Pair pair = new Pair(hub, line, keep(EmbeddedServer.start(solicitingOver(line, Kind.LEAF, hub, ""))));
+        Flow flow = flow(keep(EmbeddedServer.start(Kind.LEAF.soliciting(pair.near, ""))), pair.far);
+
+        assertWaits(pair, flow, i -> flow.publish());
+    }
+
+    @Test
+    void shouldNotPauseARouteForALeafNode() {
         EmbeddedServer hub =
                 startSmall(Kind.LEAF.accepting("compression: off") + Kind.ROUTE.accepting("") + LONG_DEADLINE);
         FreezableLine line = keep(new FreezableLine(hub.leafNodePort()));
-        Pair pair = new Pair(hub, line, keep(EmbeddedServer.start(solicitingOver(line, Kind.LEAF, hub, ""))));
-        Flow flow = flow(keep(EmbeddedServer.start(Kind.ROUTE.soliciting(pair.near, ""))), pair.far);
+        TestServer leaf = keep(EmbeddedServer.start(solicitingOver(line, Kind.LEAF, hub, "")));
+        TestServer member = keep(EmbeddedServer.start(Kind.ROUTE.soliciting(hub, "")));
+        Flow frozen = flow(member, leaf);
+        Flow other = flow(member, hub);
+        line.freeze();
 
-        assertWaits(pair, flow, i -> flow.publish());
+        assertThat(burst(i -> frozen.publish())).succeedsWithin(Await.LIMIT);
+        frozen.publisher.send("PING\r\n");
+        assertThat(frozen.publisher.readLine()).isEqualTo("PONG");
+        other.publish();
+
+        expectMessages(other.subscriber, 1);
     }
 
     private void assertWaits(Pair pair, Flow flow, IntConsumer publish) {
