@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. No source is called under the lock.
  */
 public final class PullShares {
+    /** The default prefetch, and half of the server's default max ack pending. */
+    private static final int USUAL_REQUEST = 500;
+
     private final Capacity capacity;
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Share> waiting = new LinkedHashSet<>();
@@ -28,9 +31,12 @@ public final class PullShares {
         this.capacity = capacity;
     }
 
-    /** @param pull makes the source {@linkplain Share#take take} places or {@linkplain Share#leave leave} */
-    Share newShare(Runnable pull) {
-        return new Share(pull);
+    /**
+     * @param pull makes the source {@linkplain Share#take take} places or {@linkplain Share#leave leave}
+     * @param maxAckPending that of the partition's consumer; not positive for no limit
+     */
+    Share newShare(Runnable pull, long maxAckPending) {
+        return new Share(pull, maxAckPending > 0 ? maxAckPending : Long.MAX_VALUE);
     }
 
     /** Lets the partitions pull for which there is room now. The caller must not hold the lock of a source. */
@@ -48,13 +54,15 @@ public final class PullShares {
     /** The part of one source, whose lock guards it. It has one request at a time. */
     final class Share {
         private final Runnable pull;
+        private final long maxAckPending;
         private volatile int wanted = 1;
         private int requested;
         private int received;
         private int places;
 
-        private Share(Runnable pull) {
+        private Share(Runnable pull, long maxAckPending) {
             this.pull = pull;
+            this.maxAckPending = maxAckPending;
         }
 
         /**
@@ -115,9 +123,15 @@ public final class PullShares {
         void endRequest() {
             if (requested > 0) {
                 long next = received >= requested ? Math.max(wanted, 2L * requested) : Math.max(received, wanted / 4);
-                wanted = (int) Math.max(1, Math.min(next, capacity.requestMax()));
+                wanted = (int) Math.max(1, Math.min(next, requestMax()));
             }
             requested(0);
+        }
+
+        /** A larger request would wait for acks, or for one server, with places that the other partitions could have filled. */
+        private long requestMax() {
+            int max = capacity.requestMax();
+            return Math.min(max, Math.max(USUAL_REQUEST, Math.min(maxAckPending / 2, max / 4)));
         }
 
         private void reserveFor(int outstanding) {

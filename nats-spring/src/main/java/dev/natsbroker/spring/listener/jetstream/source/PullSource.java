@@ -90,11 +90,11 @@ public final class PullSource implements MessageSource {
         this.packs = new PackReader(connection);
         this.capacity = context.capacity();
         this.shares = context.shares();
-        this.share = shares == null ? null : shares.newShare(this::pullNow);
+        ConsumerConfiguration limits = consumer.getConsumerConfiguration();
+        this.share = shares == null ? null : shares.newShare(this::pullNow, limits.getMaxAckPending());
         this.sink = sink;
         this.requests = new PullRequests(connection, context.options(), consumer.getStreamName(), consumer.getName());
         this.inbox = connection.createInbox() + ".";
-        ConsumerConfiguration limits = consumer.getConsumerConfiguration();
         this.batchMax = limits.getMaxBatch() > 0 ? limits.getMaxBatch() : Long.MAX_VALUE;
         this.bytesMax = limits.getMaxBytes() > 0 ? limits.getMaxBytes() : Long.MAX_VALUE;
         Duration longest = limits.getMaxExpires();
