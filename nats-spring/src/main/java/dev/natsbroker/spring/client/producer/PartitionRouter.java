@@ -55,6 +55,7 @@ public final class PartitionRouter {
     private final PartitionRoutes routes;
     private final PartitionLookup server;
     private final NatsClock clock;
+    private final RecentAddresses recent = new RecentAddresses();
     private volatile @Nullable Listing listing;
 
     PartitionRouter(Connection connection, JetStreamOptions options, PartitionRoutes routes, NatsClock clock) {
@@ -118,12 +119,10 @@ public final class PartitionRouter {
             return new Routed(message, stream, true, null);
         }
         try {
-            return new Routed(
-                    PartitionedMessage.of(stream, message.subject(), message.headers())
-                            .applyTo(message),
-                    stream,
-                    false,
-                    null);
+            PartitionedMessage address = message.headers() == null
+                    ? recent.of(stream, message.subject())
+                    : PartitionedMessage.of(stream, message.subject(), message.headers());
+            return new Routed(address.applyTo(message), stream, false, null);
         } catch (IllegalArgumentException e) {
             return new Routed(message, stream, false, PublishFailure.unsent(e));
         }

@@ -10,6 +10,7 @@ import dev.natsbroker.spring.client.producer.PublishFailure.Cause;
 import dev.natsbroker.spring.client.producer.PublishFailure.Verdict;
 import dev.natsbroker.spring.client.wire.Stamp;
 import dev.natsbroker.spring.partition.PartitionRoutes;
+import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
@@ -180,6 +181,10 @@ public final class Producer {
         try {
             long called = call.calledAt();
             followLink(called);
+            Partitioning stream = routed.stream();
+            if (stream != null) {
+                window.dividedAmong(stream.count());
+            }
             boolean mustWait = !hasRoomFor(routed, called) || wouldWaitForSession(routed, called);
             PublishFailure failure = mustWait && routed.failure() == null ? awaitTurn(call, routed) : null;
             long now = mustWait ? scheduler.nanoTime() : called;
@@ -452,7 +457,7 @@ public final class Producer {
     }
 
     private Duration linger(long now) {
-        return window.size(now) == PublishWindow.MAX ? LINGER_AT_FULL_SPEED : LINGER;
+        return window.size(now) >= PublishWindow.MAX ? LINGER_AT_FULL_SPEED : LINGER;
     }
 
     private void endLinger(long now) {

@@ -97,9 +97,9 @@ final class PublishQueue {
                 .filter(StreamQueue::isRetrying)
                 .mapToInt(StreamQueue::size)
                 .sum();
+        int most = 2 * Math.max(messagesMax, PublishWindow.MAX);
         return waiting > 0
-                && ledger.hasRoomFor(
-                        message, Math.min(messagesMax + waiting, 2 * PublishWindow.MAX), 2 * PublishLedger.BYTES_MAX);
+                && ledger.hasRoomFor(message, Math.min(messagesMax + waiting, most), 2 * PublishLedger.BYTES_MAX);
     }
 
     /** Whether the message would have to wait until a stream has answered the request for a session. */

@@ -24,6 +24,16 @@ class PublishWindowTest {
     }
 
     @Test
+    void shouldGrowWithThePartitionsOnlyWhileTheyAreUsedAndKeepUp() {
+        window.dividedAmong(12);
+        assertThat(sizeAfter(3_000, 100)).isEqualTo(6_000);
+        window.dividedAmong(2);
+        assertThat(sizeAfter(100_000, 100)).isEqualTo(65_536);
+        assertThat(sizeAfter(100_000, 100)).isEqualTo(32_768);
+        assertThat(sizeAfter(100_000, 100)).isEqualTo(16_384);
+    }
+
+    @Test
     void shouldOnlyHalveDuringASlowSync() {
         assertThat(sizeAfter(100_000, 100)).isEqualTo(16_384);
         assertThat(sizeAfter(100, 100)).isEqualTo(8192);
