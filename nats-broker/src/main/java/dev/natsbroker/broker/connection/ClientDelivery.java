@@ -12,7 +12,7 @@ import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
 
 /** Writes messages to a NATS client. Called on the publishers' threads. */
-final class ClientDelivery implements ClientSink, PackSink {
+final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCounter {
 
     private final ClientConnection connection;
     private final ClientSession session;
@@ -42,7 +42,7 @@ final class ClientDelivery implements ClientSink, PackSink {
         if (!link.hasSpace(target, batch)) {
             return false;
         }
-        long number = subscription.countDelivery(batch == link.loop().batch());
+        long number = count(subscription, target, batch);
         if (number < 0) {
             return false;
         }
@@ -62,6 +62,29 @@ final class ClientDelivery implements ClientSink, PackSink {
             link.loop().run(() -> session.subscriptionDone(subscription));
         }
         return true;
+    }
+
+    /** Returns the delivery's number if the subscription has a limit, -1 beyond that limit, and otherwise a number that no limit has. */
+    private long count(Subscription subscription, Staging target, DeliveryBatch batch) {
+        if (batch == link.loop().batch()) {
+            return subscription.countDelivery(true);
+        }
+        // A member that sets a limit meanwhile would discard its surplus, which no other member of the group gets.
+        if (subscription.deliveredMax() == 0 && subscription.queue() == null) {
+            target.countLater(subscription, this);
+            return Long.MAX_VALUE;
+        }
+        target.countNow();
+        return subscription.countDelivery(false);
+    }
+
+    @Override
+    public int countDeliveries(Subscription subscription, int count) {
+        long surplus = subscription.countAccepted(count);
+        if (surplus >= 0) {
+            link.loop().run(() -> session.subscriptionDone(subscription));
+        }
+        return (int) Math.max(0, surplus);
     }
 
     /** Only this server knows the user. */
@@ -90,6 +113,7 @@ final class ClientDelivery implements ClientSink, PackSink {
     @Override
     public void deliverPack(Message message, int count, int bodyBytes, Subscription subscription, DeliveryBatch batch) {
         Staging target = link.staging(batch);
+        target.countNow();
         link.begin(target, batch);
         try {
             ClientMessages.append(target, message, subscription.sid(), true);
@@ -99,9 +123,7 @@ final class ClientDelivery implements ClientSink, PackSink {
         }
         target.countAs(message, count, bodyBytes);
         subscription.noteReplyOf(message);
-        if (subscription.countAccepted(count)) {
-            link.loop().run(() -> session.subscriptionDone(subscription));
-        }
+        countDeliveries(subscription, count);
     }
 
     @Override

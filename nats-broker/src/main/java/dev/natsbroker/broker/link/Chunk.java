@@ -122,6 +122,17 @@ public final class Chunk {
         view.put(0, view, count, length);
     }
 
+    /** Keeps only the first {@code count} bytes, and releases the following chunks. */
+    void truncate(int count) {
+        length = count;
+        release(next);
+        next = null;
+    }
+
+    byte get(int index) {
+        return view.get(index);
+    }
+
     /** Appends one ASCII character. */
     public void put(char c) {
         view.put(length++, (byte) c);

@@ -137,6 +137,7 @@ public final class OutboundLink implements BatchedOutput {
     public void flush(DeliveryBatch batch) {
         if (batch != loop.batch()) {
             Staging ofThread = remote.at(batch.index());
+            ofThread.countNow();
             loop.publishingThreads().crossLoop(batch.index()).add(this, ofThread, batch.gate());
             return;
         }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.Subscription;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,12 @@ import org.jspecify.annotations.Nullable;
  * thread that fills it.
  */
 public final class Staging {
+    /** Adds the deliveries of a batch to a subscription's count. Called on the thread that has staged them. */
+    public interface DeliveryCounter {
+        /** Returns how many of them exceed a limit that was set meanwhile. */
+        int countDeliveries(Subscription subscription, int count);
+    }
+
     private final IntFunction<Chunk> chunkOfCapacity;
     private @Nullable Chunk first;
     private @Nullable Chunk last;
@@ -18,6 +25,13 @@ public final class Staging {
     private long bytes;
     private long messages;
     private long messageBytes;
+
+    private @Nullable DeliveryCounter counter;
+    private @Nullable Subscription uncountedOf;
+    private int uncounted;
+
+    /** The first uncounted message follows these bytes. */
+    private long countedBytes;
 
     /** Whether the last batch has filled more than a medium chunk. The next probably does too, and needs no small one first. */
     private boolean wasLarge;
@@ -83,6 +97,49 @@ public final class Staging {
     public void countAs(Message message, int count, int bodyBytes) {
         messages += count - 1;
         messageBytes += bodyBytes - message.bodyLength();
+    }
+
+    /**
+     * Notes a delivery that is counted at the flush, or before one for another subscription. An atomic count for each message would make the
+     * processor wait until the previous message has reached its cache. The caller then adds a client's {@code MSG} or {@code HMSG}, and calls
+     * {@link #countNow} before it adds anything else.
+     */
+    public void countLater(Subscription subscription, DeliveryCounter by) {
+        if (subscription != uncountedOf) {
+            countNow();
+            uncountedOf = subscription;
+            counter = by;
+            countedBytes = bytes;
+        }
+        uncounted++;
+    }
+
+    /** Counts what {@link #countLater} has noted, and takes back what an auto-unsubscribe limit does not allow any more. */
+    public void countNow() {
+        Subscription subscription = uncountedOf;
+        int count = uncounted;
+        if (subscription != null && counter != null) {
+            uncountedOf = null;
+            uncounted = 0;
+            int surplus = counter.countDeliveries(subscription, count);
+            if (surplus > 0) {
+                keepUncounted(count - surplus);
+            }
+        }
+    }
+
+    private void keepUncounted(int kept) {
+        StagedMessages reader = new StagedMessages(first, countedBytes);
+        for (int i = 0; i < kept; i++) {
+            reader.next();
+        }
+        long end = reader.position();
+        while (reader.next()) {
+            messages--;
+            messageBytes -= reader.bodyLength();
+        }
+        bytes = end;
+        last = new StagedMessages(first, end).truncate();
     }
 
     /** Puts the tail of {@code message} into its {@code chunk}. */

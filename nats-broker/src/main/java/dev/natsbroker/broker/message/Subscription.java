@@ -166,11 +166,11 @@ public final class Subscription {
         return number;
     }
 
-    /** Counts deliveries that were accepted while there was no limit; returns whether they reach a limit that was set since. */
-    public boolean countAccepted(int count) {
+    /** Counts deliveries that were accepted while there was no limit. Returns how many exceed one that was set since; -1 if none is reached. */
+    public long countAccepted(int count) {
         long total = (long) DELIVERED.getAndAdd(this, (long) count) + count;
         long max = deliveredMax;
-        return max > 0 && total >= max;
+        return max > 0 && total >= max ? Math.min(count, total - max) : -1;
     }
 
     /** The handle with which the index removes it. */

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections on several event loops, with deliveries handed over between them. */
 @Timeout(300) // against a standstill; how long it takes depends on what else the machine does
@@ -158,8 +160,9 @@ class SeveralLoopsTest {
         assertThat(countUntilPong(subscriber)).isEqualTo(100);
     }
 
-    @Test
-    void shouldCountWhatAnotherLoopHasNotFlushedWhenTheLimitIsSet() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3, 5})
+    void shouldCountWhatAnotherLoopHasNotFlushedWhenTheLimitIsSet(int ofOther) {
         RawClient subscriber = connect();
         RawClient suspended = connect();
         RawClient other = connect();
@@ -169,14 +172,14 @@ class SeveralLoopsTest {
         byte[] subject = "suspend".getBytes(StandardCharsets.US_ASCII);
         MessageSink sink = (message, subscription, batch) -> reached.complete(null) && resumed.join() == null;
         broker.view().accounts().defaultAccount().interest().add(new Subscription(sink, subject, null, subject));
-        String message = "PUB many 1\r\nx\r\n";
+        String message = "PUB many 7.reply 600\r\n" + "1".repeat(600) + "\r\n"; // three fill the first chunk
 
         try {
-            suspended.send(message.repeat(3) + "PUB suspend 0\r\n\r\n");
+            suspended.send(message.repeat(8) + "PUB suspend 0\r\n\r\n");
             reached.join();
             // A PONG would wait for the suspended loop.
             subscriber.send("UNSUB 1 5\r\nSUB own 2\r\nPUB own 0\r\n\r\n").expect("MSG own 2 0\r\n\r\n");
-            other.send(message.repeat(5)).expectSilenceUntilPong();
+            other.send(message.repeat(ofOther)).expectSilenceUntilPong();
         } finally {
             resumed.complete(null);
         }
