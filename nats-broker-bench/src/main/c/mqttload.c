@@ -127,7 +127,9 @@ static void runMessages(int qos) {
         flush(publisher);
         step();
     }
-    printf("{\"msgs_per_sec\":%.0f,\"server_ns_per_msg\":%.1f}\n", msgs * 1e9 / (now() - begin), (double)(serverCpu() - cpu) / msgs);
+    double seconds = (now() - begin) / 1e9;
+    printf("{\"secs\":%.6f,\"msgs_per_sec\":%.0f,\"server_ns_per_msg\":%.1f}\n", seconds, msgs / seconds,
+           (double)(serverCpu() - cpu) / msgs);
 }
 
 static const char *numbered(const char *prefix, long number) {

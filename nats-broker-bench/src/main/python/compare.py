@@ -7,6 +7,7 @@ means that ours is better.
 import argparse
 import statistics
 import sys
+from functools import partial
 from typing import NamedTuple, Optional
 
 from servers import HOST, Failure, LoadGenerator, Workspace, add_selection, free_ports, page, selected, wait_until
@@ -109,18 +110,20 @@ def least_seconds(scale):
     return LEAST_SECONDS if scale >= 1 else 0
 
 
-def repeat(generator, servers, scenario, options):
-    """Each figure is the mean of the runs, which have the same number of messages. Without a warm-up, only the first run is of interest."""
-    runs = [run(generator, servers, scenario, options.scale)]
-    while options.warm_up and sum(each["secs"] for each in runs) < least_seconds(options.scale):
-        runs.append(run(generator, servers, scenario, options.scale))
+def repeat(run_once, seconds):
+    """Repeats a run of a load generator until it has been timed for so long. Each figure is the mean of the runs."""
+    runs = [run_once()]
+    while sum(each["secs"] for each in runs) < seconds:
+        runs.append(run_once())
     means = {key: statistics.mean(each[key] for each in runs) for key in ("server_ns_per_msg", "p50_us", "p99_us") if key in runs[0]}
     return {**means, "msgs_per_sec": statistics.harmonic_mean([each["msgs_per_sec"] for each in runs])}
 
 
 def measure(generator, sides, scenario, options):
     """The results of each side, without those of the warm-up."""
-    rounds = [[repeat(generator, side, scenario, options) for side in sides] for _ in range(options.warm_up + options.rounds)]
+    seconds = least_seconds(options.scale) if options.warm_up else 0  # without a warm-up, only the first messages are of interest
+    rounds = [[repeat(partial(run, generator, side, scenario, options.scale), seconds) for side in sides]
+              for _ in range(options.warm_up + options.rounds)]
     return list(zip(*rounds[options.warm_up:]))
 
 

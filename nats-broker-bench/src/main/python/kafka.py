@@ -25,10 +25,10 @@ from servers import HOST, Failure, Workspace, add_selection, free_ports, selecte
 SIDES = ["kafka", "kafka-sync", "kafka-share", "ours"]
 WARM_UP = 4
 STEPS = ["write", "read", "each", "one", "threads"]
-MESSAGES = 1_000_000
+MESSAGES = 500_000
 BYTES = 256_000_000
-SINGLE_MESSAGES = 2_000
-MESSAGES_OF_THREADS = 64_000
+SINGLE_MESSAGES = 1_000
+MESSAGES_OF_THREADS = 16_000
 COLUMNS = "{:<12}{:<8}{:>12}{:>12}{:>12}"
 POM = """<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>kafka</artifactId><version>1</version><dependencies>
 <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>{version}</version></dependency>
@@ -114,6 +114,9 @@ class Side:
         os.sync()  # what another side has left in the page cache
         self.application.run("create", log)
         figures, written = {}, 0
+        if "write" in counts and not self._has("write"):
+            written = counts["write"]
+            self.application.run("write", log, written, self.size)
         for step, count in counts.items():
             if self._has(step):
                 messages, (seconds, of_application, *of_servers) = self._repeat(step, log, written if step in ("read", "each") else count)
@@ -124,8 +127,8 @@ class Side:
         return figures
 
     def _has(self, step):
-        """A share group has one way to read, and changes nothing for a producer."""
-        return self.name != "kafka-share" or step in ("write", "read")
+        """A share group has one way to read, and changes nothing for a producer. A sync changes nothing for a reader."""
+        return step in {"kafka-share": ["read"], "kafka-sync": ["write", "one", "threads"]}.get(self.name, STEPS)
 
     def _repeat(self, step, log, count):
         """Returns the number of messages, and how far the clocks have moved."""

@@ -1,6 +1,6 @@
 """Compares the MQTT port of this server with that of a nats-server, and with Mosquitto.
 
-qos0 and qos1 send 128 bytes from one publisher to one subscriber, which checks each message. They run once unmeasured on each server, then in turn;
+qos0 and qos1 send 128 bytes from one publisher to one subscriber, which checks each message. They first run unmeasured on each server, then in turn;
 the results are medians. `sessions` connects kept sessions with a QoS 1 subscription each, as many as a server takes in 60 s, and restarts the server.
 They are back when each has received a message. `fleet` does that with 100,000, of which 15,000 are connected at a time, to stay within the usual
 limit of open files. In `filters`, one client subscribes to 4,000 retained topics with a packet each. `qos2` counts the bytes that a server writes,
@@ -14,12 +14,15 @@ import shutil
 import statistics
 import sys
 import time
+from functools import partial
 from pathlib import Path
 
+from compare import least_seconds, repeat
 from mqtt_client import PUBLISH, SUBACK, MqttClient
 from servers import HOST, TIMEOUT_SECONDS, Failure, LoadGenerator, Server, Workspace, add_selection, selected
 
 MESSAGES = {"qos0": (1_000_000, 16_384), "qos1": (500_000, 512)}  # count and window
+WARM_UP = 3
 SESSIONS = 15_000
 FLEET = 100_000
 FILTERS = 4_000
@@ -70,9 +73,10 @@ class MqttServer(Server):
 def messages(generator, servers, name, options):
     count, window = MESSAGES[name]
     arguments = f"{name} --msgs {max(16, int(count * options.scale))} --window {window}"
-    rounds = [[generator.run([server], arguments) for server in servers] for _ in range(1 + options.rounds)]
+    rounds = [[repeat(partial(generator.run, [server], arguments), least_seconds(options.scale)) for server in servers]
+              for _ in range(WARM_UP + options.rounds)]
     return [{"msg/s": statistics.median(each["msgs_per_sec"] for each in results),
-             "processor, ns/msg": statistics.median(each["server_ns_per_msg"] for each in results)} for results in zip(*rounds[1:])]
+             "processor, ns/msg": statistics.median(each["server_ns_per_msg"] for each in results)} for results in zip(*rounds[WARM_UP:])]
 
 
 def sessions(generator, server, options):

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Usage: {@code LoadComparison OURS PEER [ROUNDS]}, both executables that take {@code -a}, {@code -p} and {@code -c}.
  */
 public final class LoadComparison {
-    private static final int WARM_UP_ROUNDS = 2;
+    private static final int WARM_UP_ROUNDS = 3;
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long TICKS_PER_SECOND = 100;
 
@@ -117,11 +118,14 @@ public final class LoadComparison {
     }
 
     private static Result measure(TenantScenario scenario, Server server) throws IOException {
-
         long cpuBefore = server.cpuNanos();
-        long wallNanos = scenario.run(server.port(), server.webSocketPort());
+        long wallNanos = 0;
+        double counted = 0;
+        while (wallNanos < ROUND_NANOS) {
+            wallNanos += scenario.run(server.port(), server.webSocketPort());
+            counted += scenario.counted();
+        }
         long cpuNanos = server.cpuNanos() - cpuBefore;
-        double counted = scenario.counted();
         return new Result(counted / wallNanos * TimeUnit.SECONDS.toNanos(1), cpuNanos / counted);
     }
 

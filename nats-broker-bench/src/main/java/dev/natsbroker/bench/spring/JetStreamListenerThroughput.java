@@ -5,6 +5,7 @@ import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.MessageConsumer;
+import io.nats.client.NUID;
 import io.nats.client.Nats;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.PublishAck;
@@ -12,6 +13,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -25,10 +27,12 @@ import org.springframework.context.annotation.Configuration;
  */
 public final class JetStreamListenerThroughput {
     private static final int MESSAGES = 100_000;
+    private static final int WARM_UP_ROUNDS = 15;
     private static final int IN_FLIGHT = 1_000;
     private static final double TARGET = 0.7;
     private static final byte[] PAYLOAD = new byte[128];
     private static volatile CountDownLatch left = new CountDownLatch(0);
+    private static volatile long firstNanos;
 
     private JetStreamListenerThroughput() {}
 
@@ -39,14 +43,18 @@ public final class JetStreamListenerThroughput {
         try (BrokerProcess broker = new BrokerProcess();
                 Connection connection = Nats.connect(broker.url())) {
             fill(connection);
-            consume(connection, "warmup");
-            listen(broker.url(), "listenerwarmup");
+            Callable<Double> consuming = () -> perSecond(consume(connection, NUID.nextGlobal()));
+            Callable<Double> listening = () -> perSecond(listen(broker.url(), NUID.nextGlobal()));
+            for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+                consuming.call();
+                listening.call();
+            }
             Medians plain = new Medians();
             Medians listener = new Medians();
             System.out.printf("%-10s%16s%16s%n", "round", "consume/s", "listener/s");
             for (int round = 1; round <= rounds; round++) {
-                double plainPerSecond = plain.add(perSecond(consume(connection, "plain" + round)));
-                double listenerPerSecond = listener.add(perSecond(listen(broker.url(), "listener" + round)));
+                double plainPerSecond = plain.addRate(consuming);
+                double listenerPerSecond = listener.addRate(listening);
                 System.out.printf("%-10d%,16.0f%,16.0f%n", round, plainPerSecond, listenerPerSecond);
             }
             System.out.printf("%-10s%,16.0f%,16.0f%n", "median", plain.median(), listener.median());
@@ -106,10 +114,9 @@ public final class JetStreamListenerThroughput {
                         "spring.main.banner-mode=off",
                         "logging.level.root=warn")
                 .run()) {
-            long start = System.nanoTime();
             application.getBean(NatsListenerEndpointRegistry.class).start("bench");
             latch.await();
-            return System.nanoTime() - start;
+            return System.nanoTime() - firstNanos;
         }
     }
 
@@ -118,6 +125,9 @@ public final class JetStreamListenerThroughput {
     static class Application {
         @JetStreamListener(id = "bench", stream = "BENCH", consumer = "${bench.consumer}", autoStartup = "false")
         void on(byte[] payload) {
+            if (left.getCount() == MESSAGES) { // the start has created the consumer, which is not timed on either side
+                firstNanos = System.nanoTime();
+            }
             left.countDown();
         }
     }

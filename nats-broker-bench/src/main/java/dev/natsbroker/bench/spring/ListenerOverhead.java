@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
  */
 public final class ListenerOverhead {
     private static final int MESSAGES = 500_000;
-    private static final int WARM_UP_ROUNDS = 2;
+    private static final int WARM_UP_ROUNDS = 5;
     private static final double TARGET_MICROS = 1.5;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final OperatingSystemMXBean PROCESS =

@@ -21,10 +21,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -51,7 +52,9 @@ public final class ReactiveCost {
     private static final int IDLE = 1_000;
     private static final int UPLOADS = 200;
     private static final int WARM_UP_ROUNDS = 15;
-    private static final Semaphore HANDLED = new Semaphore(0);
+
+    /** The listener's time from its first message to its last, which leaves out the creation of its consumer. */
+    private static final BlockingQueue<Long> HANDLED = new LinkedBlockingQueue<>();
 
     private final ConfigurableApplicationContext application;
     private final JetStreamManagement streams;
@@ -139,13 +142,11 @@ public final class ReactiveCost {
 
     private double listen() throws Exception {
         NatsListenerEndpointRegistry listeners = application.getBean(NatsListenerEndpointRegistry.class);
-        double rate = perSecond(MESSAGES, () -> {
-            listeners.start("bench");
-            HANDLED.acquire();
-        });
+        listeners.start("bench");
+        long nanos = HANDLED.take();
         listeners.stop("bench");
         streams.deleteConsumer("BENCH", "listener");
-        return rate;
+        return MESSAGES * 1e9 / nanos;
     }
 
     private void compareReading() throws Exception {
@@ -226,8 +227,8 @@ public final class ReactiveCost {
         Medians ofReactive = new Medians();
         Medians ofBlocking = new Medians();
         for (int round = 0; round < rounds; round++) {
-            ofReactive.add(reactive.call());
-            ofBlocking.add(blocking.call());
+            ofReactive.addRate(reactive);
+            ofBlocking.addRate(blocking);
         }
         System.out.printf(
                 "%-62s %,.0f and %,.0f a second: %.2f%n",
@@ -244,11 +245,14 @@ public final class ReactiveCost {
     @EnableAutoConfiguration
     static class Application {
         private long count;
+        private long startNanos;
 
         @JetStreamListener(id = "bench", stream = "BENCH", consumer = "listener", autoStartup = "false")
         void on(byte[] payload) {
-            if (++count % MESSAGES == 0) {
-                HANDLED.release();
+            if (count++ % MESSAGES == 0) {
+                startNanos = System.nanoTime();
+            } else if (count % MESSAGES == 0) {
+                HANDLED.add(System.nanoTime() - startNanos);
             }
         }
     }
