@@ -12,6 +12,7 @@ import dev.natsbroker.spring.partition.PartitionLookup;
 import dev.natsbroker.spring.partition.PartitionRoutes;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.partition.RecentAddresses;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;

@@ -1,14 +1,12 @@
-package dev.natsbroker.spring.client.producer;
+package dev.natsbroker.spring.partition;
 
-import dev.natsbroker.spring.partition.PartitionedMessage;
-import dev.natsbroker.spring.partition.Partitioning;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions of recent messages without headers, by subject. A subject has one slot, which another one can take over. Thread-safe: the entries
  * are immutable, and one that a thread does not see is computed again.
  */
-final class RecentAddresses {
+public final class RecentAddresses {
     private static final int SLOTS = 4096;
 
     /** Limits the memory to about 2 MB. */
@@ -18,8 +16,9 @@ final class RecentAddresses {
 
     private final @Nullable Entry[] entries = new Entry[SLOTS];
 
+    /** Like {@link PartitionedMessage#of}. */
     @SuppressWarnings("ReferenceEquality") // a change of the partitions makes a new object
-    PartitionedMessage of(Partitioning stream, String subject) {
+    public PartitionedMessage of(Partitioning stream, String subject) {
         int hash = subject.hashCode();
         int slot = (hash ^ hash >>> 16) & (SLOTS - 1);
         Entry known = entries[slot];
