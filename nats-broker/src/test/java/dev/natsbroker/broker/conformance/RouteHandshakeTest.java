@@ -116,7 +116,9 @@ class RouteHandshakeTest {
         try (RoutePeer first = RoutePeer.join(server, "B");
                 RoutePeer second = RoutePeer.join(server, "C", ",\"connect_urls\":[\"10.0.0.3:4222\"]")) {
             second.sync();
-            String line = first.linesUntilPong().get(0);
+            List<String> lines = new ArrayList<>();
+            Await.until("the gossip", () -> lines.addAll(first.linesUntilPong()));
+            String line = lines.get(0);
             JsonNode told = RawClient.parseInfo(line.endsWith(" ") ? line : line + " ");
 
             assertThat(told.path("server_id").asString()).isEqualTo(RoutePeer.id("C"));
