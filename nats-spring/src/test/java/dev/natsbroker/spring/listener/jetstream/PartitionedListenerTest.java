@@ -210,6 +210,8 @@ class PartitionedListenerTest {
         JetStreamListenerContainer listener =
                 fixture.start(fixture.consumerSettings(), fixture.settings().prefetch(40), (message, ack) -> {
                     awaitLatch(release);
+                    // A round trip to the quiet partition, or all could be handled while its request is in transit.
+                    fixture.management().getConsumerInfo(stream.streamOf(5), fixture.consumer());
                     noting.onMessage(message, ack);
                 });
         await().until(() -> listener.getJetStreamState().inFlight() > 20);
