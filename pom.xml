@@ -68,8 +68,8 @@
     <surefire.timeout>2400</surefire.timeout>
 
     <!-- Libraries. What the Spring Boot BOM manages is not repeated here. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <jnats.version>2.26.3</jnats.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <jnats.version>2.26.4</jnats.version>
     <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
@@ -88,9 +88,9 @@
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.0</ratis.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
-    <reactor-netty.version>1.4.0</reactor-netty.version>
+    <reactor-netty.version>1.4.1</reactor-netty.version>
     <!-- The version of the Boot BOM; named here because that of the oldest Spring Boot has security advisories. -->
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
 
     <!--
       What the installed and published POMs ask for. Gradle takes the highest version that anything asks for, so a newer one here would
@@ -99,7 +99,7 @@
     <oldest-spring-boot.version>4.1.0</oldest-spring-boot.version>
     <oldest-spring-modulith.version>2.1.0</oldest-spring-modulith.version>
     <!-- Of the line for that Spring Boot, the version that asks for our Netty. -->
-    <oldest-reactor-netty.version>1.3.9</oldest-reactor-netty.version>
+    <oldest-reactor-netty.version>1.3.10</oldest-reactor-netty.version>
 
     <!-- Test and analysis tools. -->
     <archunit.version>1.5.0</archunit.version>
@@ -737,10 +737,10 @@
                   <excludes>
                     <exclude>io.netty:*:(,4.2.18.Final)</exclude>
                   </excludes>
-                  <!-- tcnative has version numbers of its own; this is the one that Netty 4.2.20 is built with. -->
+                  <!-- tcnative has version numbers of its own; this is the one that Netty 4.2.22 is built with. -->
                   <includes>
-                    <include>io.netty:netty-tcnative-boringssl-static:[2.0.85.Final,)</include>
-                    <include>io.netty:netty-tcnative-classes:[2.0.85.Final,)</include>
+                    <include>io.netty:netty-tcnative-boringssl-static:[2.0.86.Final,)</include>
+                    <include>io.netty:netty-tcnative-classes:[2.0.86.Final,)</include>
                   </includes>
                 </bannedDependencies>
                 <RestrictImports>
