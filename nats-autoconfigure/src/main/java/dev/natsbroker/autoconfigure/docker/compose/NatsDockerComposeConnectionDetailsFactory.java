@@ -36,7 +36,7 @@ final class NatsDockerComposeConnectionDetailsFactory
 
         NatsDockerComposeConnectionDetails(RunningService service) {
             super(service);
-            this.url = "nats://" + service.host() + ":" + service.ports().get(NatsServices.CLIENT_PORT);
+            this.url = "nats://" + service.host() + ":" + NatsServices.clientPortOf(service);
             this.serviceName = ComposeFile.nameOf(service);
             this.login =
                     ContainerLogin.of(service.env(), ComposeFile.of(service).command(serviceName));

@@ -70,9 +70,15 @@ final class NatsServices {
         return OWN_IMAGE.matcher(image).matches();
     }
 
+    /** The port of the host on which the service accepts clients. */
+    @SuppressWarnings("removal") // its replacement needs Spring Boot 4.2.1
+    static int clientPortOf(RunningService service) {
+        return service.ports().get(CLIENT_PORT);
+    }
+
     private static boolean publishesClientPort(RunningService service) {
         try {
-            return service.ports().get(CLIENT_PORT) > 0;
+            return clientPortOf(service) > 0;
         } catch (IllegalStateException e) {
             return false;
         }

@@ -217,8 +217,14 @@ class NatsDockerComposeConnectionDetailsFactoryTest {
         public ConnectionPorts ports() {
             return new ConnectionPorts() {
                 @Override
+                @SuppressWarnings("removal") // the only method that Spring Boot 4.1 has
                 public int get(int containerPort) {
                     return 10_000 + containerPort;
+                }
+
+                @Override
+                public int get(int containerPort, String protocol) {
+                    return get(containerPort);
                 }
 
                 @Override
