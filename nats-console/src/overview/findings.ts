@@ -69,11 +69,14 @@ export function merge(pages: Findingsz[], silent: string[]): Report {
   const gaps = pages
     .filter(isCut)
     .map(({ total, findings, server_name }) =>
-      unchecked(`${plural(total - findings.length, 'more finding')} of ${server_name}`, 'They are too many to list.'),
+      unchecked(
+        `${plural(total - findings.length, 'more finding')} of ${server_name}`,
+        'The server has more findings than fit into one response.',
+      ),
     );
   if (missing.length > 0) {
-    const cause = 'No findings came from there: the server is older than 0.4.0, overloaded, or lacks this account.';
-    gaps.push(unchecked(listOf(missing), cause, 'Upgrade it, or read its /healthz and its log.'));
+    const cause = 'The server sent no findings. It is older than 0.4.0, is overloaded, or lacks this account.';
+    gaps.push(unchecked(listOf(missing), cause, 'Check its /healthz and its log, or upgrade it if it is too old.'));
   }
   return {
     findings: inOrder([...all, ...gaps]),

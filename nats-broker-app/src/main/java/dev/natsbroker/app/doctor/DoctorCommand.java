@@ -21,20 +21,21 @@ public final class DoctorCommand {
                    nats-server doctor --server URL --silence KIND --stream NAME [--consumer NAME] --reason TEXT
                    nats-server doctor --server URL --unsilence KIND --stream NAME [--consumer NAME]
 
-            Prints what is wrong with running servers, with causes and remedies. The output has no credentials and no messages.
+            Prints the problems of running servers, with causes and remedies. The output contains no credentials and no message data.
 
-                --server URL[,URL]       Asks all servers through one; nats://USER:PASSWORD@HOST:PORT, nats://TOKEN@HOST:PORT or
-                                         tls://... A user of the system account sees everything, any other only its account.
+                --server URL[,URL]       Checks all servers through one of them; nats://USER:PASSWORD@HOST:PORT, nats://TOKEN@HOST:PORT or
+                                         tls://... A system account user sees all findings, other users only their account's.
                 --server-creds FILE      Credentials file with JWT and seed
                 --server-nkey FILE       File with an NKey seed
-                --server-tlsca FILE      Authorities of the servers' certificates (default: those of Java)
+                --server-tlsca FILE      CA certificates for verifying the servers (default: Java's trust store)
                 --server-tlscert FILE    Client certificate, with --server-tlskey FILE
-                --server-tlsfirst        TLS handshake before the server's INFO
-                --monitor URL[,URL]      Asks the monitoring port of each of these servers; http://HOST:PORT or https://...
-                --silence KIND           Silences a kind of finding for a stream or consumer, as a user of its account
-                --unsilence KIND         Ends that
+                --server-tlsfirst        Performs the TLS handshake before the server sends INFO
+                --monitor URL[,URL]      Checks each of these servers through its monitoring port; http://HOST:PORT or https://...
+                --silence KIND           Silences a kind of finding for a stream or consumer; needs a user of the stream's account
+                --unsilence KIND         Reports a silenced kind of finding again
 
-            Exit status: 2 for a problem; else 3 if something was not checked, or for a wrong command line; else 1 for a warning; else 0. Silenced findings do not count.
+            Exit status, the first that applies: 2 for a problem, 3 for an incomplete check or an invalid command line, 1 for a warning,
+            otherwise 0. Silenced findings do not count.
             """;
 
     private static final Set<String> FLAGS =
@@ -68,7 +69,7 @@ public final class DoctorCommand {
             } else if (flags.size() == 1) {
                 new HttpInquiry(monitors, report).run();
             } else {
-                throw new EndpointException("--monitor excludes the flags that begin with --server");
+                throw new EndpointException("--monitor cannot be combined with --server or the --server-* flags");
             }
         } catch (EndpointException e) {
             problems.accept(e.getMessage() + "; see `nats-server doctor --help`");

@@ -28,7 +28,8 @@ final class HttpInquiry {
         this.urls = List.of(urls.split(",", -1));
         this.report = report;
         if (!this.urls.stream().allMatch(URL.asMatchPredicate())) {
-            throw new EndpointException("--monitor must be http://HOST:PORT or https://HOST:PORT, with any base path");
+            throw new EndpointException(
+                    "--monitor must be http://HOST:PORT or https://HOST:PORT, optionally with a base path");
         }
     }
 
@@ -40,11 +41,11 @@ final class HttpInquiry {
                 report.unchecked(
                         url,
                         "The request has failed: " + e,
-                        "Check that the server runs, and has this monitoring port.");
+                        "Check that the server is running, and that this is the address of its monitoring port.");
             }
         }
         report.explainSilence(
-                "It is connected to the others, but has not reported.",
+                "The server is connected to the checked servers, but its own findings were not retrieved.",
                 "Add its monitoring port to --monitor, or use --server with a user of the system account.");
     }
 
@@ -71,8 +72,9 @@ final class HttpInquiry {
         } else {
             report.unchecked(
                     url,
-                    "It has no findings (status " + response.status() + "): it is older than 0.4.0, or no NATS server.",
-                    "Check the address. Upgrade the server, or read its /healthz and its log.");
+                    "/findingsz returned no findings (status " + response.status()
+                            + "). The server is older than 0.4.0, or is not a NATS Broker.",
+                    "Check the address. If it is correct, upgrade the server, or check its /healthz and its log instead.");
         }
     }
 }

@@ -34,17 +34,17 @@ record NatsInquiry(Endpoint endpoint, Report report) {
             report.unchecked(
                     "any server",
                     (e.getMessage() + ". " + String.join(". ", errors)).strip(),
-                    "Check that the server runs, its address, and the credentials.");
+                    "Check that the server is running, and that the URL and the credentials are correct.");
             return;
         }
         if (errors.isEmpty()) {
             report.explainSilence(
-                    "It has sent no findings: it is older than 0.4.0, overloaded, or does not share this account.",
-                    "Upgrade it, or run this command against it, or read its /healthz and its log.");
+                    "The server sent no findings. It is older than 0.4.0, is overloaded, or does not have this user's account.",
+                    "Run this command with that server's URL, or check its /healthz and its log. Upgrade the server if it is too old.");
         } else {
             report.explainSilence(
                     String.join(". ", errors),
-                    "Use a user who may publish to $SYS.REQ.ACCOUNT.PING.* and get responses.");
+                    "Connect as a user with permission to publish to $SYS.REQ.ACCOUNT.PING.* and to subscribe to _INBOX.>.");
         }
     }
 
@@ -103,7 +103,10 @@ record NatsInquiry(Endpoint endpoint, Report report) {
                 report.add(response.path("data"));
             }
         } catch (JacksonException e) {
-            report.unchecked("a response", "It is not JSON.", "Find the client that subscribes to $SYS.REQ.>.");
+            report.unchecked(
+                    "a response",
+                    "A response to the request for findings is not valid JSON.",
+                    "Find the client that subscribes to $SYS.REQ.> and replies in place of a server.");
         }
     }
 }

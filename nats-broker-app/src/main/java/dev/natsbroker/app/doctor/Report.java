@@ -65,7 +65,10 @@ final class Report {
                 .forEach(finding -> silenced.put(finding.path("id").asString(""), linesOfSilenced(finding)));
         int omitted = page.path("total").asInt(0) - page.path("findings").size();
         if (omitted > 0) {
-            unchecked(omitted + " more findings of " + server, "They are too many.", "Mend these, and check again.");
+            unchecked(
+                    omitted + " more findings of " + server,
+                    "The server has more findings than fit into one response.",
+                    "Fix the findings that are shown, and run this command again.");
         }
     }
 

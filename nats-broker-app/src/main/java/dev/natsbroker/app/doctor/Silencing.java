@@ -28,13 +28,15 @@ record Silencing(String stream, @Nullable String consumer, SilenceRequest reques
         if (removes == flags.containsKey("--silence")
                 || removes == flags.containsKey("--reason")
                 || flags.containsKey("--monitor")) {
-            throw new EndpointException("give either --silence with --reason, or --unsilence, and both with --server");
+            throw new EndpointException(
+                    "use either --silence with --reason, or --unsilence without --reason; both need --server instead of --monitor");
         }
         String kind = flags.getOrDefault(removes ? "--unsilence" : "--silence", "");
         if (!removes
                 && Stream.of(FindingKind.values())
                         .noneMatch(known -> known.label().equals(kind))) {
-            throw new EndpointException("--silence " + kind + " is not a kind of finding, such as consumer_no_client");
+            throw new EndpointException("--silence " + kind
+                    + " is not a kind of finding; use a kind from /findingsz, such as consumer_no_client");
         }
         return new Silencing(
                 nameIn(flags, "--stream"),
@@ -61,14 +63,15 @@ record Silencing(String stream, @Nullable String consumer, SilenceRequest reques
             Message response = connection.request(subject, GoJson.compact(request), TIMEOUT);
             if (response == null) {
                 throw new EndpointException(("no response on " + subject
-                                + ": use a user of the stream's account who may publish there, and servers of 0.6.0 or later "
+                                + ": connect as a user of the stream's account with permission to publish to this subject, and check"
+                                + " that the servers run 0.6.0 or later "
                                 + String.join(". ", errors))
                         .strip());
             }
             JsonNode result = GoJson.tree(response.getData());
             if (!result.path("success").asBoolean(false)) {
-                throw new EndpointException(
-                        "the server refuses: " + result.at("/error/description").asString(""));
+                throw new EndpointException("the server refused the request: "
+                        + result.at("/error/description").asString(""));
             }
         } catch (IllegalStateException | JacksonException e) {
             throw new EndpointException("the request on " + subject + " has failed: " + e.getMessage());

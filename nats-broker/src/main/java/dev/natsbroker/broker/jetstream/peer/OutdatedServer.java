@@ -18,8 +18,8 @@ public record OutdatedServer(String name, ReleaseNumber release) {
         return "Release " + ReleaseNumber.OWN + " supports a mixed cluster only with release "
                 + ReleaseNumber.OWN.previous() + ". "
                 + (isRefused()
-                        ? "It does not replicate or vote with that server, nor with any other of an earlier release while that one runs."
-                        : "It still replicates with that server, but some features wait for its upgrade.");
+                        ? "While the old server is running, servers of this release do not replicate or vote with any server of an earlier release."
+                        : "Replication with the old server still works, but some features are unavailable until it is upgraded.");
     }
 
     /** How to go on. */
@@ -27,7 +27,7 @@ public record OutdatedServer(String name, ReleaseNumber release) {
         return "Stop all servers and start all with release " + ReleaseNumber.OWN
                 + ", or "
                 + (isRefused()
-                        ? "replace the older ones one by one, with an outage until most are replaced"
+                        ? "upgrade the older servers one by one, with an outage until a majority is upgraded"
                         : "finish the upgrade")
                 + ". A rolling upgrade has to go release by release.";
     }

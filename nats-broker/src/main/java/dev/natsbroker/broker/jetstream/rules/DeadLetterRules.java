@@ -61,7 +61,8 @@ public final class DeadLetterRules {
         boolean isNamed = isSetIn(takesDefault(config) ? stream.metadata() : config.metadata());
         return isNamed && appliesTo(config) && !MigrationMark.isOn(stream) && subjectOf(stream, config, "") == null
                 ? "another server has stored " + Extensions.DEAD_LETTER + " without checking permissions; update the "
-                        + (takesDefault(config) ? "stream" : "consumer") + " as a user who may publish to that subject"
+                        + (takesDefault(config) ? "stream" : "consumer")
+                        + " as a user with permission to publish to that subject"
                 : "";
     }
 

@@ -39,11 +39,11 @@ record CertificateChecks(Inspection inspection) {
                     about.problem(FindingKind.CERTIFICATE_EXPIRY, "is not valid yet")
                             .because("Peers reject " + nameOf(certificate) + " until " + lifetime.start() + '.')
                             .remedy(
-                                    "Check the clock of the server. If it is right, replace the certificate, and reload the configuration."));
+                                    "Check the server's clock. If the clock is correct, replace the certificate, and reload the configuration."));
         } else if (severity != null) {
             inspection.add(about.finding(severity, FindingKind.CERTIFICATE_EXPIRY, lifetime.phraseAt(now))
-                    .because("Its chain has " + nameOf(certificate) + ", which peers reject after " + lifetime.end()
-                            + '.')
+                    .because("The certificate chain contains " + nameOf(certificate) + ", which peers reject after "
+                            + lifetime.end() + '.')
                     .remedy("Replace the certificate, and reload the configuration.")
                     .since(lifetime.announced()));
         }
@@ -78,9 +78,10 @@ record CertificateChecks(Inspection inspection) {
                             isNeeded ? severity : FindingSeverity.WARNING,
                             FindingKind.CERTIFICATE_EXPIRY,
                             lifetime.phraseAt(now))
-                    .because(
-                            "The server trusts " + nameOf(authority) + ", which is valid until " + lifetime.end() + '.')
-                    .remedy("Replace it in ca_file, or remove it if nobody uses it, and reload the configuration.")
+                    .because("The server trusts the CA " + nameOf(authority) + ", which is valid until "
+                            + lifetime.end() + ". After that, peers with a certificate from this CA may be rejected.")
+                    .remedy(
+                            "Replace it in ca_file, or remove it if no peer has a certificate from this CA. Then reload the configuration.")
                     .since(lifetime.announced()));
         }
     }
@@ -101,11 +102,13 @@ record CertificateChecks(Inspection inspection) {
                         ? about.warning(
                                         FindingKind.CERTIFICATE_NOT_LOADED,
                                         "has not loaded its new " + use + " certificates")
-                                .because("They have changed on the disk, and it still uses the old ones.")
-                                .remedy("Reload the configuration.")
+                                .because(
+                                        "The certificate files have changed on disk, but the server still uses the old certificates.")
+                                .remedy(ConfigurationChecks.RELOAD)
                         : about.problem(FindingKind.CERTIFICATE_NOT_LOADED, "cannot load its " + use + " certificates")
-                                .because("It still uses the old ones, but the next start or reload will fail: "
-                                        + problem + '.')
+                                .because(
+                                        "The server still uses the old certificates, but the next start or reload will fail: "
+                                                + problem + '.')
                                 .remedy("Correct the files, and reload the configuration."));
     }
 

@@ -97,14 +97,19 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
             inspection.addImpairment(inspection
                     .server()
                     .problem(FindingKind.META_NO_LEADER, "has no meta leader")
-                    .because(problem + ". Streams cannot be created or changed.")
-                    .remedy("Start a majority of the JetStream servers, and check the routes between them."));
+                    .because(problem + ". Either the cluster has no meta leader, or " + self()
+                            + " cannot reach it. Clients of " + self() + " cannot create or change streams.")
+                    .remedy("Start a majority of the JetStream servers if too few are running."
+                            + " Otherwise check the routes: if /jsz on another server shows a meta leader, repair the link between"
+                            + " that leader and " + self() + ", and connect clients to other servers until then."));
         } else if (problem != null) {
-            inspection.addImpairment(inspection
-                    .server()
-                    .problem(FindingKind.META_NOT_CURRENT, "is not current with its cluster")
-                    .because(problem + '.')
-                    .remedy("Wait for it to catch up. If it does not, read its log, and restart it."));
+            inspection.addImpairment(
+                    inspection
+                            .server()
+                            .problem(FindingKind.META_NOT_CURRENT, "is not current with its cluster")
+                            .because(problem + '.')
+                            .remedy(
+                                    "Wait for it to catch up. If the finding persists, check the server's log, and restart the server."));
         }
     }
 
@@ -113,8 +118,9 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         inspection.add(inspection
                 .server()
                 .warning(FindingKind.SERVER_SLOW, "is too slow to follow its cluster")
-                .because("It is late with its own heartbeats, so it cannot tell which servers and streams work.")
-                .remedy("Check its processor time, its heap and its disk."));
+                .because(
+                        "The server is processing even its own heartbeats late, so it cannot tell which other servers and streams are available.")
+                .remedy("Check the server for CPU overload or throttling, a full heap, and a slow disk."));
     }
 
     private void offline(String server) {
@@ -129,9 +135,9 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
     private static Finding down(String server) {
         return Affected.server(server)
                 .problem(FindingKind.SERVER_MISSING, "is down")
-                .because("It is a member of the JetStream cluster, and sends no heartbeats.")
+                .because("The server is a member of the JetStream cluster, but its heartbeats have stopped.")
                 .remedy(
-                        "Start it, or repair the network. If it is gone for good, see \"JetStream clusters\" in the manual.");
+                        "Start it, or repair its network connection. If it is gone for good, see \"JetStream clusters\" in the manual.");
     }
 
     private Finding cutOff(String server) {
@@ -139,21 +145,24 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
                 .called("Server " + self())
                 .problem(FindingKind.SERVER_MISSING, "is cut off from " + server);
         return inventory.reach().running().contains(server)
-                ? finding.because("Other servers hear " + server + ", but the clients of " + self()
-                                + " cannot use the streams that it leads.")
+                ? finding.because("Other servers can reach " + server + ", but " + self() + " cannot. Clients of "
+                                + self() + " cannot use the streams that " + server + " leads.")
                         .remedy(
-                                "Repair the network between the two. Until then, give those streams a leader that both reach:"
-                                        + " nats stream cluster step-down STREAM --preferred THIRD_SERVER")
-                : finding.because("It hears no majority of its cluster, so it cannot tell whether " + server + " runs.")
+                                "Repair the network between the two servers. Until then, connect to a third server and make it the"
+                                        + " leader of those streams: `nats stream cluster step-down STREAM --preferred THIRD_SERVER`.")
+                : finding.because("Server " + self()
+                                + " cannot reach a majority of its cluster, so it cannot tell whether " + server
+                                + " is running.")
                         .remedy("Check the network of " + self() + ", and start " + server + " if it has stopped.");
     }
 
     private static Finding removal(String server) {
         return Affected.server(server)
                 .warning(FindingKind.SERVER_REMOVED, "runs, but was removed from the JetStream cluster")
-                .because("It gets no streams, and fails its health check.")
+                .because("No streams are placed on a removed server, and its health check fails.")
                 .remedy(
-                        "When its streams have moved to other servers, stop it in lame duck mode. To have it join again, restart it.");
+                        "Wait until its streams have moved to other servers, then stop it with `nats-server --signal ldm`."
+                                + " To have it join again, restart it.");
     }
 
     private void catchingUp(ClusterFigures.CatchUp replica) {
@@ -165,20 +174,21 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
         Affected stream = Affected.stream(key.account(), key.name());
         inspection.add(
                 problem.equals(ClusterFigures.NO_GROUP_LEADER)
-                        ? PlacementChecks.withoutLeader(stream, "Its servers have not elected one.")
+                        ? PlacementChecks.withoutLeader(stream, "The stream's servers have not elected a leader.")
                         : stream.on(self())
                                 .problem(FindingKind.STREAM_FAILED, "is unhealthy on " + self())
                                 .because(shown(problem))
-                                .remedy("Read that server's log, and check its disk."));
+                                .remedy("Check the log and the disk of " + self() + '.'));
     }
 
     private void operation(OperationStatus operation) {
         Duration age = Duration.ofNanos(operation.stateAge());
         if (MOVES.contains(operation.kind()) && !operation.lastError().isEmpty() && age.compareTo(STALLED_MOVE) > 0) {
             inspection.add(Affected.stream(operation.account(), operation.stream())
-                    .warning(FindingKind.MOVE_STALLED, "does not finish its " + operation.kind())
-                    .because(shown("it waits for " + operation.waitsFor() + ", after: " + operation.lastError()))
-                    .remedy("Check the servers that it moves between, or "
+                    .warning(FindingKind.MOVE_STALLED, "cannot finish its " + operation.kind())
+                    .because(shown("the operation is waiting for " + operation.waitsFor() + ", and its last error was: "
+                            + operation.lastError()))
+                    .remedy("Check the logs of the stream's old and new servers, or "
                             + PlacementChecks.cancelling(operation.stream()))
                     .since(inspection.ago(age)));
         }
@@ -186,7 +196,9 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
 
     /** A reason may name the server's files, which are not for an account to see. */
     private String shown(String reason) {
-        return inspection.isOfSystem() ? "The reason is: " + reason + '.' : "The operator sees the reason.";
+        return inspection.isOfSystem()
+                ? "The reason is: " + reason + '.'
+                : "Only users of the system account can see the reason.";
     }
 
     private String self() {

@@ -15,7 +15,9 @@ record ConfigurationChecks(Inspection inspection) {
     /** The servers of a cluster get a change one after the other, and a restart in lame duck mode takes two minutes. */
     private static final Duration ROLLOUT = Duration.ofMinutes(3);
 
-    private static final String OLD_IN_EFFECT = "The earlier users, passwords and permissions are still in effect.";
+    static final String RELOAD = "Reload the configuration, for example with `nats-server --signal reload`.";
+
+    private static final String OLD_IN_EFFECT = "The previous users, passwords and permissions are still in effect.";
 
     void run() {
         UnappliedConfiguration unapplied = inspection.view().unappliedConfiguration();
@@ -42,7 +44,7 @@ record ConfigurationChecks(Inspection inspection) {
             inspection.add(
                     server.warning(FindingKind.CONFIG_NOT_APPLIED, "has applied only a part of its configuration")
                             .because(needsRestart(wanted))
-                            .remedy("Restart the server."));
+                            .remedy("Restart the server to apply the remaining changes."));
         } else if (ChangedFiles.areOverdue(inspection, wanted.files())) {
             FindingSeverity severity =
                     wanted.startFailure() == null ? FindingSeverity.WARNING : FindingSeverity.PROBLEM;
@@ -55,22 +57,24 @@ record ConfigurationChecks(Inspection inspection) {
 
     private static Finding explain(Finding finding, UnappliedConfiguration wanted) {
         if (wanted.files().isEmpty()) {
-            return finding.because(OLD_IN_EFFECT + " The caller of the reload has got the reason.")
-                    .remedy("Correct the options, and reload.");
+            return finding.because(OLD_IN_EFFECT + " The reason was returned to the code that requested the reload.")
+                    .remedy("Correct the options, and reload the configuration.");
         }
         Path file = wanted.files().get(0);
         String failure = wanted.startFailure();
         if (failure != null) {
             return finding.because(OLD_IN_EFFECT + " The next start will fail, because " + file + " cannot be used"
                             + (failure.isEmpty() ? "" : ": see " + failure) + '.')
-                    .remedy("Correct the file before the server stops, and reload. `nats-server -t -c " + file
-                            + "` names the error.");
+                    .remedy(
+                            "Correct the file before the server stops, and reload the configuration. `nats-server -t -c "
+                                    + file + "` shows the error.");
         }
         Finding valid = finding.because(OLD_IN_EFFECT + " The next start would use " + file + '.');
         return wanted.needRestart().isEmpty()
                 ? valid.remedy("Reload the configuration, or restart the server.")
                 : valid.because(valid.cause() + ' ' + needsRestart(wanted))
-                        .remedy("Restart the server. Or undo that change, and reload.");
+                        .remedy(
+                                "Restart the server to apply the change. Or undo the change, and reload the configuration.");
     }
 
     private static String needsRestart(UnappliedConfiguration wanted) {
@@ -93,7 +97,7 @@ record ConfigurationChecks(Inspection inspection) {
                                         FindingKind.CONFIG_NOT_APPLIED,
                                         "has not loaded the changed credentials file " + file)
                                 .because("A leaf node remote still uses the old credentials.")
-                                .remedy("Reload the configuration."));
+                                .remedy(RELOAD));
     }
 
     private void mismatch(PeerConfigurations.Difference difference) {
@@ -104,9 +108,10 @@ record ConfigurationChecks(Inspection inspection) {
                     .warning(
                             FindingKind.CONFIG_MISMATCH,
                             "differs from " + String.join(", ", difference.servers()) + " in its " + difference.part())
-                    .because("What a client may do depends on the server that it reaches.")
+                    .because(
+                            "The servers of the cluster are configured differently, so a client's behavior depends on which server it connects to.")
                     .remedy(
-                            "Write that part of the configuration in the same way on all servers of the cluster, and reload them.")
+                            "Configure this section in the same way on all servers of the cluster, and reload their configuration.")
                     .since(difference.since().dateAt(inspection.now())));
         }
     }

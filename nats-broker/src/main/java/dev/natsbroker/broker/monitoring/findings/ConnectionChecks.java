@@ -22,10 +22,14 @@ record ConnectionChecks(Inspection inspection) {
         for (ClientConnection client : view.clients().open()) {
             long pending = client.link().pendingBytes();
             if (isMuch(pending, view)) {
-                inspection.add(about(client.snapshot(false))
-                        .warning(FindingKind.CLIENT_SLOW, "reads too slowly")
-                        .because(Phrases.size(pending) + " wait for it, and it may be disconnected.")
-                        .remedy("Make it faster, or share its work in a queue group."));
+                inspection.add(
+                        about(client.snapshot(false))
+                                .warning(FindingKind.CLIENT_SLOW, "reads too slowly")
+                                .because(
+                                        Phrases.size(pending)
+                                                + " are waiting to be sent to the client. If it does not catch up, the server disconnects it as a slow consumer.")
+                                .remedy(
+                                        "Make the client read faster, or spread its messages over several clients with a queue group."));
             }
         }
         ServersView servers = view.servers();
@@ -48,7 +52,8 @@ record ConnectionChecks(Inspection inspection) {
                         .called("Leaf node " + leaf.name())
                         .warning(FindingKind.LEAF_NODE_LOST, "has disconnected from " + server)
                         .because("The reason was: " + closed.reason().text() + '.')
-                        .remedy("Unless it has connected to another server, check that it runs and can reach this one.")
+                        .remedy(
+                                "If the leaf node has not reconnected to another server, check that it is running and can reach this server.")
                         .since(closed.stop()));
             }
         }

@@ -87,9 +87,12 @@ final class ConsumerDiagnosis {
         return Optional.ofNullable(progress.withholding())
                 .filter(time -> time.compareTo(FIRST_PATIENCE) > 0)
                 .map(time -> consumer.problem(FindingKind.CONSUMER_STALLED, "delivers no new messages")
-                        .because("It withholds " + Phrases.messages(info.numDeferred())
-                                + " that the permissions of its readers deny, and has room for no more.")
-                        .remedy("Let a user read them who may, or exclude them by the consumer's filter.")
+                        .because(
+                                "The consumer is withholding " + Phrases.messages(info.numDeferred())
+                                        + " on subjects that its clients have no permission to receive, and cannot withhold any more.")
+                        .remedy(
+                                "Consume these messages with a user that has the subscribe permission, or exclude their subjects"
+                                        + " from the consumer's filter.")
                         .since(inspection.ago(time)));
     }
 
@@ -103,10 +106,11 @@ final class ConsumerDiagnosis {
         if (failed < FAILURES_MIN || backlog() <= 1 || progress.stalled().compareTo(RETRY_PATIENCE) <= 0) {
             return Optional.empty();
         }
-        return Optional.of(consumer.problem(FindingKind.CONSUMER_FAILING, "gets all its messages back")
-                .because(Phrases.number(failed) + " retries in a row have failed, and " + Phrases.messages(backlog())
-                        + " wait.")
-                .remedy("Find the error in the application's log. This ends when a message succeeds.")
+        return Optional.of(consumer.problem(FindingKind.CONSUMER_FAILING, "fails every retry")
+                .because(Phrases.number(failed) + " retries in a row have failed, and the backlog is "
+                        + Phrases.messages(backlog()) + '.')
+                .remedy(
+                        "Find the error in the application's log, and fix it. The finding ends when a message succeeds.")
                 .since(inspection.ago(progress.stalled())));
     }
 
@@ -120,11 +124,11 @@ final class ConsumerDiagnosis {
                 || progress.stalled().compareTo(patience) <= 0) {
             return Optional.empty();
         }
-        return Optional.of(consumer.warning(FindingKind.WORK_STALLED, "gets messages and finishes none")
-                .because("It has clients and " + Phrases.messages(backlog()) + ", but none was finished for "
-                        + Phrases.time(progress.stalled()) + '.')
-                .remedy("Read the application's log, and look at the pending messages."
-                        + Silences.hint("they are meant to wait", FindingKind.WORK_STALLED))
+        return Optional.of(consumer.warning(FindingKind.WORK_STALLED, "makes no progress")
+                .because("The consumer has active clients and a backlog of " + Phrases.messages(backlog())
+                        + ", but no message has been completed for " + Phrases.time(progress.stalled()) + '.')
+                .remedy("Check the application's log for errors or blocked handlers, and inspect the pending messages."
+                        + Silences.hint("the messages are delayed on purpose", FindingKind.WORK_STALLED))
                 .since(inspection.ago(progress.stalled())));
     }
 
@@ -149,18 +153,21 @@ final class ConsumerDiagnosis {
         Finding finding = consumer.problem(FindingKind.DEAD_LETTERS_NOT_STORED, "cannot store its dead letters");
         return Optional.of(
                 info.numDeadLettersHeld() == 0
-                        ? finding.because("It writes no dead letters: " + info.deadLetterError() + '.')
-                                .remedy("Make that update, with the same metadata.")
+                        ? finding.because("Dead letters are suspended: " + info.deadLetterError() + '.')
+                                .remedy(
+                                        "Send the update that the cause describes, and keep the metadata unchanged. Dead letters then resume.")
                         : finding.because("No dead letter can be stored for "
                                         + Phrases.messages(info.numDeadLettersHeld()) + ": " + info.deadLetterError()
                                         + '.')
-                                .remedy("Create a stream for its dead letter subject, or make room in that stream."));
+                                .remedy(
+                                        "Create a stream for the consumer's dead letter subject. If that stream exists, make room in it."));
     }
 
     private Optional<Finding> failing() {
         ConsumerProgress.Failures failures = progress.failures();
-        String how = " were terminated, or have used all their deliveries.";
-        String remedy = "Find the error in the application's log or the dead letters. This ends when messages succeed.";
+        String how = " were terminated, or have reached max_deliver.";
+        String remedy =
+                "Find the error in the application's log or in the dead letters, and fix it. The finding ends when messages succeed.";
         boolean hasSucceeded = failures.outOf() > failures.inRow();
         if (failures.inRow() >= (hasSucceeded ? FAILURES_MIN : FIRST_FAILURES_MIN)) {
             return Optional.of(consumer.problem(FindingKind.CONSUMER_FAILING, "fails all its messages")
@@ -218,7 +225,7 @@ final class ConsumerDiagnosis {
         return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_NO_CLIENT, "has no client")
                 .because("No client " + wants + " its " + Phrases.messages(backlog()) + '.')
                 .remedy("Start the application, or delete the consumer if it is no longer needed."
-                        + Silences.hint("it runs only now and then", FindingKind.CONSUMER_NO_CLIENT))
+                        + Silences.hint("the application runs only occasionally", FindingKind.CONSUMER_NO_CLIENT))
                 .since(inspection.ago(progress.withoutClient())));
     }
 
@@ -229,23 +236,28 @@ final class ConsumerDiagnosis {
         Finding stuck =
                 consumer.problem(FindingKind.CONSUMER_STALLED, "is stuck").since(inspection.ago(progress.withoutAck()));
         if (reachesLimit(info.numDeferred())) {
-            return Optional.of(stuck.because("Unacknowledged messages block " + Phrases.messages(info.numDeferred())
-                            + " with the same keys, and no more may be deferred.")
-                    .remedy("Look at the oldest pending message. Set max_deliver and dead letters, so that no key stays"
-                            + " blocked."));
+            return Optional.of(
+                    stuck.because(
+                                    "Unacknowledged messages block " + Phrases.messages(info.numDeferred())
+                                            + " with the same keys, and the consumer has reached its limit of deferred messages.")
+                            .remedy(
+                                    "Find out why the oldest pending message is not acknowledged."
+                                            + " Set max_deliver and dead letters, so that a failing message cannot block its key forever."));
         }
         if (reachesLimit(progress.retries().waiting())) {
-            return Optional.of(consumer.warning(FindingKind.CONSUMER_STALLED, "waits for its retries")
+            return Optional.of(consumer.warning(FindingKind.CONSUMER_STALLED, "is blocked by delayed retries")
                     .because("Its clients have delayed "
-                            + Phrases.messages(progress.retries().waiting()) + ", and " + nameOfLimit()
-                            + " allows no more.")
-                    .remedy("Raise " + nameOfLimit() + ", so that other messages pass the delayed ones."
-                            + Silences.hint("they must wait", FindingKind.CONSUMER_STALLED)));
+                            + Phrases.messages(progress.retries().waiting()) + " for a retry, which fills "
+                            + nameOfLimit() + ". No new messages are delivered.")
+                    .remedy("Raise " + nameOfLimit()
+                            + ", so that new messages are delivered while the delayed ones wait."
+                            + Silences.hint("new messages are meant to wait", FindingKind.CONSUMER_STALLED)));
         }
         if (reachesLimit(info.numAckPending())) {
-            return Optional.of(stuck.because("Its clients have not acknowledged "
-                            + Phrases.messages(info.numAckPending()) + ", and " + nameOfLimit() + " allows no more.")
-                    .remedy("Check that the application runs and sends acks, and look at the pending messages."));
+            return Optional.of(stuck.because(
+                            "Its clients have not acknowledged " + Phrases.messages(info.numAckPending())
+                                    + ", which fills " + nameOfLimit() + ". No new messages are delivered.")
+                    .remedy("Check that the application is running and sends acks, and inspect the pending messages."));
         }
         return Optional.empty();
     }
@@ -258,7 +270,8 @@ final class ConsumerDiagnosis {
         if (isBeyondBackOff && !isRetrying() && progress.withoutAck().compareTo(PATIENCE) > 0) {
             FindingSeverity severity = isEndless ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
             return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_REDELIVERING, "gets no acks")
-                    .because("It keeps redelivering " + Phrases.messages(inFlight()) + " that no client acknowledges.")
+                    .because("The consumer keeps redelivering " + Phrases.messages(inFlight())
+                            + " that no client acknowledges.")
                     .remedy(remedyForRedeliveries())
                     .since(inspection.ago(progress.withoutAck())));
         }
@@ -277,8 +290,8 @@ final class ConsumerDiagnosis {
     }
 
     private String remedyForRedeliveries() {
-        return "Look at the redelivered messages. Raise ack_wait if the work takes longer"
-                + (config.maxDeliver() <= 0 ? ", or set max_deliver." : ".");
+        return "Find out why the application does not acknowledge the redelivered messages. Raise ack_wait if processing needs more time"
+                + (config.maxDeliver() <= 0 ? ", or set max_deliver to limit the attempts." : ".");
     }
 
     private Optional<Finding> fallingBehind() {
@@ -289,8 +302,8 @@ final class ConsumerDiagnosis {
                         .remedy(
                                 reachesLimit(info.numAckPending())
                                         ? "Raise " + nameOfLimit()
-                                                + ", which limits it now, or make the clients faster."
-                                        : "Add clients, or make them faster.")
+                                                + ", which the consumer has reached, or make the clients faster."
+                                        : "Add clients to the consumer, or make them faster.")
                         .since(inspection.ago(growing)));
     }
 

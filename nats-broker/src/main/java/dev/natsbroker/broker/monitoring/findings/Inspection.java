@@ -109,8 +109,8 @@ final class Inspection {
                     .on(view.serverName())
                     .called("JetStream")
                     .problem(FindingKind.JETSTREAM_IMPAIRED, "is impaired on server " + view.serverName())
-                    .because("Messages or requests of this account may be refused there.")
-                    .remedy("Ask the operator, who sees the cause in the findings of the system.")
+                    .because("That server may refuse this account's messages or requests.")
+                    .remedy("Contact the server's operator. The findings of the system account show the cause.")
                     .since(finding.since()));
         }
     }
@@ -150,7 +150,7 @@ final class Inspection {
                 .on(view.serverName())
                 .unchecked(what + " on " + view.serverName())
                 .because(cause)
-                .remedy("Check again. If it stays so, read the log of that server."));
+                .remedy("Run the check again. If the finding persists, check that server's log."));
     }
 
     /** The findings that count. */

@@ -33,11 +33,7 @@ final class JetStreamChecks {
     }
 
     void run() {
-        ofServer(
-                JetStreamProblems.ofTakeover(view),
-                FindingKind.TAKEOVER_INCOMPLETE,
-                "does not serve all that nats-server has left",
-                "Read its log, which says what the takeover waits for.");
+        JetStreamProblems.ofTakeover(view).forEach(this::incompleteTakeover);
         if (!inspection.view().isRunning()) {
             inspection.skip("JetStream", "The server is starting or stopping.");
             return;
@@ -62,7 +58,18 @@ final class JetStreamChecks {
                 inquiry.silentLanes().stream().map(JetStreamProblems::silent).toList(),
                 FindingKind.STORE_FAILED,
                 "has streams that do not respond",
-                "Check its disk and its load. /stacksz shows what the thread does. If it stays so, restart the server.");
+                "Check the server's disk and CPU load. /stacksz shows what the JetStream thread (lane) is doing."
+                        + " If the finding persists, restart the server.");
+    }
+
+    private void incompleteTakeover(JetStreamProblem problem) {
+        inspection.addImpairment(inspection
+                .server()
+                .part("does not serve all that nats-server has left") // in the id, which must be the same in all
+                // releases
+                .problem(FindingKind.TAKEOVER_INCOMPLETE, "has not finished taking over the data of nats-server")
+                .because(causeOf(problem))
+                .remedy("Check the server's log, which says what the takeover is waiting for."));
     }
 
     private void store(Collection<LaneFigures> lanes) {
@@ -70,9 +77,11 @@ final class JetStreamChecks {
                 JetStreamProblems.failedWrites(engine),
                 FindingKind.STORE_FAILED,
                 "has failed to write to its disk",
-                "Repair the disk, raise the limit of open files, or move back what was moved: the server then recovers by itself."
-                        + " If the server has created that directory anew, move the new one aside first."
-                        + " If files of the store were deleted or replaced, restart it, and restore what it then lacks from a backup.");
+                "Depending on the error, repair the disk, raise the limit of open files, or move back the store's"
+                        + " directory. The server then recovers automatically."
+                        + " If the server has created a new directory in its place, move that aside first."
+                        + " If files were deleted or replaced while the server was running, restart it, and restore the"
+                        + " missing data from a backup.");
         new StorageChecks(inspection)
                 .server(
                         engine,
@@ -80,12 +89,12 @@ final class JetStreamChecks {
         ofStreams(
                 JetStreamProblems.unreadable(engine, (account, stream) -> true),
                 "Stop the server, replace the stream's directory by a backup or move it out of the store, and start the server."
-                        + " If a newer version wrote it, start that version instead.");
+                        + " If a newer release wrote the stream, start that release instead.");
         ofServer(
                 missingStreams(engine.keptEntries()),
                 FindingKind.STREAM_FAILED,
                 "is missing a stream",
-                "Bring the stream's directory back and restart the server, or delete the kept file to give its changes up.");
+                "Put the stream's directory back, and restart the server. To discard the changes instead, delete the kept file.");
         if (inspection.view().options().authorization().operator().resolver() == null) {
             engine.waitingAccounts().forEach(this::notServed); // a resolver fetches an account when it is needed
         }
@@ -96,17 +105,20 @@ final class JetStreamChecks {
         return kept.isEmpty()
                 ? List.of()
                 : List.of(JetStreamProblem.ofServer(
-                        "The last changes of streams that the start has not found are kept",
+                        "A stream was not found at startup, so its latest changes are kept in a file",
                         kept.get(0) + (kept.size() > 1 ? " and " + (kept.size() - 1) + " more" : "")));
     }
 
     private void notServed(String account) {
-        inspection.add(inspection
-                .server()
-                .part(account)
-                .warning(FindingKind.ACCOUNT_NOT_SERVED, "does not serve the streams of account " + account)
-                .because("They are stored, but no account of that name has JetStream.")
-                .remedy("If the account was renamed or has lost JetStream by mistake, restore its configuration."));
+        inspection.add(
+                inspection
+                        .server()
+                        .part(account)
+                        .warning(FindingKind.ACCOUNT_NOT_SERVED, "does not serve the streams of account " + account)
+                        .because(
+                                "The store contains streams of this account, but the configuration has no account of that name with JetStream enabled.")
+                        .remedy(
+                                "If the account was renamed, or JetStream was disabled for it by mistake, restore its configuration."));
     }
 
     private void streams(List<JetStreamAccount> accounts, AssetInventory inventory) {
@@ -119,10 +131,11 @@ final class JetStreamChecks {
         led.forEach((entry, stream) -> figures.put(entry, stream.figures()));
         ofStreams(
                 JetStreamProblems.unwritable(figures),
-                "Free space on the disk, or remove the cause that the server's log names. The stream then continues by itself.");
+                "Free space on the disk, or remove the cause that the server's log reports. The stream then resumes automatically.");
         ofStreams(
                 JetStreamProblems.damaged(figures),
-                "Check the disk. Publish the lost messages again, and create lost consumers again. A restart of the server then ends this finding.");
+                "Check the disk. Publish the lost messages again, and create lost consumers again."
+                        + " Then restart the server to clear this finding.");
         new StreamChecks(inspection, inventory, led).run();
         inspection.run("partitions", () -> new PartitionChecks(inspection, view, inventory, led).run(accounts));
         for (JetStreamAccount account : accounts) {

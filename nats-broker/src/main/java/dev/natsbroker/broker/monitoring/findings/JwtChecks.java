@@ -49,8 +49,8 @@ record JwtChecks(Inspection inspection) {
 
     private static String consequence(JwtValidity jwt) {
         return switch (jwt.kind()) {
-            case OPERATOR -> "It is not valid";
-            case ACCOUNT -> "Its clients are disconnected and rejected";
+            case OPERATOR -> "The operator's JWT is not valid";
+            case ACCOUNT -> "The account's clients are disconnected and rejected";
             case ACTIVATION -> "The import carries no messages";
             case LEAF_REMOTE -> "The hub disconnects and rejects this leaf node";
         };
@@ -58,10 +58,14 @@ record JwtChecks(Inspection inspection) {
 
     private static String remedy(JwtValidity jwt) {
         return switch (jwt.kind()) {
-            case OPERATOR -> "Sign it with a later expiry, put it into the configuration, and restart the server.";
-            case ACCOUNT -> "Sign it with a later expiry. Then push it, or put it into resolver_preload and reload.";
+            case OPERATOR ->
+                "Sign the JWT again with a later expiry, put it into the configuration, and restart the server.";
+            case ACCOUNT ->
+                "Sign the JWT again with a later expiry. Then push it to the resolver, or put it into"
+                        + " resolver_preload and reload the configuration.";
             case ACTIVATION ->
-                "Put a new activation into the account's JWT, or remove the import. Then push that JWT, or put it into resolver_preload and reload.";
+                "Put a new activation token into the account's JWT, or remove the import."
+                        + " Then push that JWT to the resolver, or put it into resolver_preload and reload the configuration.";
             case LEAF_REMOTE -> "Replace the credentials file, and reload the configuration.";
         };
     }

@@ -11,7 +11,8 @@ import java.util.Set;
 /** Checks routes, gateways and the connections to hubs. */
 record LinkChecks(Inspection inspection, ServersView servers) {
     private static final String CHECK_PEER =
-            "Check that the other side runs, and the addresses and credentials. The log has the reason.";
+            "Check that the other side runs, and that the configured URLs and credentials are correct."
+                    + " This server's log shows why the connection fails.";
 
     void run() {
         routes();
@@ -27,7 +28,7 @@ record LinkChecks(Inspection inspection, ServersView servers) {
                             .problem(FindingKind.SERVER_MISSING, "is unreachable")
                             .because("Server " + inspection.view().serverName() + " has no route to it.")
                             .remedy(
-                                    "Start it, and check the network. If it is gone for good, take it out of the routes, and reload."));
+                                    "Start it, and check the network. If it is gone for good, take it out of the routes, and reload the configuration."));
         }
     }
 
@@ -40,7 +41,7 @@ record LinkChecks(Inspection inspection, ServersView servers) {
                         .server()
                         .part(remote.name())
                         .problem(FindingKind.GATEWAY_MISSING, "has no gateway to the cluster " + remote.name())
-                        .because("Its messages do not reach that cluster.")
+                        .because("Messages published on this server do not reach that cluster.")
                         .remedy(CHECK_PEER));
             }
         }
@@ -61,7 +62,7 @@ record LinkChecks(Inspection inspection, ServersView servers) {
                     .warning(
                             FindingKind.HUB_MISSING,
                             "has " + Phrases.count(missing, "leaf node remote") + " without a connection")
-                    .because("No messages pass between it and the other side.")
+                    .because("No messages are exchanged with a server in leafnodes.remotes while it is not connected.")
                     .remedy(CHECK_PEER));
         }
     }
@@ -74,7 +75,8 @@ record LinkChecks(Inspection inspection, ServersView servers) {
                         .server()
                         .part(peer.serverName())
                         .warning(FindingKind.SERVER_SLOW, "sends faster than " + peer.serverName() + " receives")
-                        .because(Phrases.size(peer.pendingBytes()) + " are pending.")
+                        .because(Phrases.size(peer.pendingBytes()) + " are waiting to be sent to " + peer.serverName()
+                                + '.')
                         .remedy(remedy));
             }
         }
@@ -87,8 +89,9 @@ record LinkChecks(Inspection inspection, ServersView servers) {
                 .ifPresent(seen -> inspection.add(inspection
                         .server()
                         .warning(FindingKind.SERVER_SLOW, "has disconnected another server as a slow consumer")
-                        .because("That has happened " + Phrases.count(closed, "time")
-                                + " since its start, and loses messages. Its log names the servers.")
+                        .because(
+                                "This has happened " + Phrases.count(closed, "time")
+                                        + " since the server started. The pending messages were lost. The server's log names the disconnected servers.")
                         .remedy(remedy)));
     }
 }

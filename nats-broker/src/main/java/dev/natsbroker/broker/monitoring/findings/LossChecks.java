@@ -40,8 +40,10 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
         FindingSeverity severity = isProblem ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
         return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_MISSED, "has missed " + totalOf(losses))
                 .because(describe("before they were processed", losses))
-                .remedy("Raise " + limitsOf(losses) + ", or make the consumer keep up." + Inspection.ENDS_BY_ITSELF
-                        + Silences.hint("the stream is meant to overflow", FindingKind.CONSUMER_MISSED))
+                .remedy("Raise " + limitsOf(losses) + ", or make the consumer's clients faster."
+                        + Inspection.ENDS_BY_ITSELF
+                        + Silences.hint(
+                                "the stream is meant to discard unprocessed messages", FindingKind.CONSUMER_MISSED))
                 .since(firstOf(losses))
                 .last(lastOf(losses)));
     }
@@ -57,7 +59,8 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
         return Optional.of(stream.part(link.info().name())
                 .warning(FindingKind.SOURCE_MISSED, "has removed " + totalOf(losses) + " too early")
                 .because(describe("before stream " + Subjects.quote(target) + " had copied them", losses))
-                .remedy("Raise " + limitsOf(losses) + ", or make that stream keep up." + Inspection.ENDS_BY_ITSELF)
+                .remedy("Raise " + limitsOf(losses) + ", or find out why stream " + Subjects.quote(target)
+                        + " lags behind." + Inspection.ENDS_BY_ITSELF)
                 .since(firstOf(losses))
                 .last(lastOf(losses)));
     }
@@ -72,15 +75,17 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                 .warning(FindingKind.SOURCE_MISSED, "has missed messages of " + origin.name())
                 .because("The origin has removed up to " + Phrases.messages(origin.numMissed())
                         + " by a limit or a purge while this stream was not connected to it.")
-                .remedy("Raise the limits of the origin, so that its messages outlast an interruption."
-                        + Inspection.ENDS_BY_ITSELF)
+                .remedy(
+                        "Raise the limits of the origin, so that it keeps its messages for longer than an interruption lasts."
+                                + Inspection.ENDS_BY_ITSELF)
                 .last(inspection.local(last)));
     }
 
     /** A work queue keeps such jobs, so there the finding lasts as long as they do. */
     Optional<Finding> gaveUp(Affected consumer, LedStream.LedConsumer led) {
-        String how = "They have reached max_deliver, and the server has written no dead letters.";
-        String prevention = " To keep such messages aside, set the metadata " + Extensions.DEAD_LETTER + '.';
+        String how = "The messages have reached max_deliver, and were not stored as dead letters.";
+        String prevention = " To store such messages as dead letters, set the consumer's metadata "
+                + Extensions.DEAD_LETTER + " to a subject.";
         if (config.retention() == RetentionPolicy.WORK_QUEUE) {
             int left = led.progress().exhausted();
             return left == 0
@@ -88,15 +93,18 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                     : Optional.of(consumer.warning(
                                     FindingKind.CONSUMER_GAVE_UP, "has given up on " + Phrases.count(left, "job"))
                             .because(how + " They stay in the work queue.")
-                            .remedy("Mend the error, and reset the consumer to sequence 1; or delete the jobs."
-                                    + prevention));
+                            .remedy(
+                                    "Fix the error in the application, and reset the consumer to sequence 1 to retry, for example in the"
+                                            + " console. Or delete the jobs."
+                                            + prevention));
         }
         return lossesOf(led).stream()
                 .filter(loss -> loss.cause == MissCause.MAX_DELIVER)
                 .findAny()
                 .map(loss -> consumer.warning(FindingKind.CONSUMER_GAVE_UP, "has given up on " + totalOf(List.of(loss)))
                         .because(how)
-                        .remedy("Find the error in the application's log." + prevention + Inspection.ENDS_BY_ITSELF)
+                        .remedy("Find the error in the application's log, and fix it." + prevention
+                                + Inspection.ENDS_BY_ITSELF)
                         .since(loss.first)
                         .last(loss.last));
     }
@@ -116,10 +124,11 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
                                 "holds " + Phrases.count(unclaimed, "job") + " that no consumer takes")
                         .because(
                                 led.allConsumers().findAny().isEmpty()
-                                        ? "It is a work queue without a consumer."
-                                        : "It is a work queue, and no consumer's filter matches their subjects.")
-                        .remedy("List its subjects. Create a consumer for those that have none, or purge them."
-                                + Silences.hint("a consumer comes later", FindingKind.JOBS_UNCLAIMED)));
+                                        ? "The stream is a work queue without a consumer."
+                                        : "The stream is a work queue, and no consumer's filter matches the subjects of these jobs.")
+                        .remedy("Compare the stream's subjects with the filters of its consumers."
+                                + " Create a consumer for the unmatched subjects, or purge them."
+                                + Silences.hint("a consumer will be created later", FindingKind.JOBS_UNCLAIMED)));
     }
 
     private List<Loss> removalsOf(LedStream.LedConsumer led) {
@@ -160,7 +169,7 @@ record LossChecks(Inspection inspection, Affected stream, StreamConfig config) {
     private static String describe(String when, List<Loss> losses) {
         return losses.stream()
                 .map(loss -> Phrases.number(loss.count) + " by " + nameOf(loss.cause))
-                .collect(Collectors.joining(", ", "They were removed " + when + ": ", "."));
+                .collect(Collectors.joining(", ", "The messages were removed " + when + ": ", "."));
     }
 
     private static String limitsOf(List<Loss> losses) {

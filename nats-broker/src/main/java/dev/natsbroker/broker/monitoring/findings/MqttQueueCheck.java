@@ -26,8 +26,9 @@ record MqttQueueCheck(Inspection inspection, Affected stream) {
                             FindingKind.MQTT_QUEUE_FULL,
                             "drops the oldest messages of " + Phrases.count(dropping.size(), "MQTT session"))
                     .because(describeWorst(dropping))
-                    .remedy("End the sessions of devices that will not return, set max_session_expiry, or raise the"
-                            + " limit." + Inspection.ENDS_BY_ITSELF));
+                    .remedy(
+                            "End the sessions of devices that will not reconnect, set mqtt.max_session_expiry, or raise the"
+                                    + " limit that the cause names." + Inspection.ENDS_BY_ITSELF));
         }
     }
 

@@ -58,10 +58,10 @@ record PartitionComparison(
             inspection.add(stream.ofWhole(about(consumer)
                     .problem(FindingKind.CONSUMER_PARTIAL, "is missing in " + Phrases.partitions(without))
                     .because(
-                            "It exists in the other partitions, so its clients get the messages of most keys, but not of all.")
-                    .remedy(
-                            "Create it there, as a listener does when it starts. If it is no longer needed, delete it in all partitions."
-                                    + Silences.hint("it is meant so", FindingKind.CONSUMER_PARTIAL))));
+                            "The consumer exists only in the other partitions, so its clients get the messages of most keys, but not of all.")
+                    .remedy("Create the consumer in the missing partitions, for example by restarting its listener."
+                            + " If it is no longer needed, delete it in all partitions."
+                            + Silences.hint("this is intended", FindingKind.CONSUMER_PARTIAL))));
         }
     }
 
@@ -89,11 +89,11 @@ record PartitionComparison(
                 .warning(
                         FindingKind.PARTITION_SKEWED,
                         "has far more messages in partition " + busiest.number() + " than in the others")
-                .because("That is one of " + stream.partitions().size() + " partitions, and has received "
+                .because("This is one of " + stream.partitions().size() + " partitions, but it has received "
                         + Math.round(100.0 * most / total) + " % of " + Phrases.messages(total) + '.' + busiestKey)
                 .remedy(
-                        "One server takes all writes of a partition. If that is too much for it, use keys that divide the messages more finely."
-                                + Silences.hint("it keeps up", FindingKind.PARTITION_SKEWED))));
+                        "One server handles all writes of a partition. If that server is overloaded, choose keys that spread the messages more evenly."
+                                + Silences.hint("the server keeps up", FindingKind.PARTITION_SKEWED))));
     }
 
     /** By partition. A parent's earlier messages include those of the keys that have moved. */

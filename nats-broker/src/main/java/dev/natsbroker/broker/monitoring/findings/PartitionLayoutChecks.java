@@ -36,16 +36,17 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                         .anyMatch(each ->
                                 created.getOrDefault(each.name(), recently).isAfter(recently));
         if (!missing.isEmpty() && !isBeingCreated) {
-            add(
-                    stream.about()
-                            .problem(FindingKind.PARTITION_MISSING, "lacks " + Phrases.partitions(missing))
-                            .because("It has " + Phrases.count(stream.first().count(), "partition")
-                                    + ", but there is no stream "
-                                    + Partition.nameOf(stream.name(), missing.get(0))
-                                    + ". Messages with the keys of a missing partition cannot be stored.")
-                            .remedy(
-                                    "Restore what is missing from a backup. Or start the application that declares the stream once with"
-                                            + " nats.jetstream.provision=update, which creates it empty. If the stream is no longer needed, delete its other partitions."));
+            add(stream.about()
+                    .problem(FindingKind.PARTITION_MISSING, "lacks " + Phrases.partitions(missing))
+                    .because("The stream should have "
+                            + Phrases.count(stream.first().count(), "partition")
+                            + ", but there is no stream "
+                            + Partition.nameOf(stream.name(), missing.get(0))
+                            + ". Messages with the keys of a missing partition cannot be stored.")
+                    .remedy(
+                            "Restore the missing partitions from a backup. Or, to create them empty, start the application that"
+                                    + " declares the stream once with nats.jetstream.provision=update."
+                                    + " If the stream is no longer needed, delete its other partitions."));
         }
     }
 
@@ -59,14 +60,17 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
             add(
                     stream.about()
                             .problem(FindingKind.PARTITION_MISMATCH, "has partitions that disagree")
-                            .because(first.name() + " says " + first.division() + ", and " + other.name() + " says "
-                                    + other.division() + ". A key that is sent to two partitions loses its order.")
+                            .because(
+                                    "The metadata of " + first.name() + " specifies " + first.division()
+                                            + ", but that of " + other.name() + " specifies " + other.division()
+                                            + ". Messages with the same key can go to different partitions and lose their order.")
                             .remedy(
                                     "Correct the metadata of "
                                             + Phrases.partitions(others.stream()
                                                     .map(Partition::number)
                                                     .toList())
-                                            + ", or delete what is left of an earlier stream. If partitions were being added, start an application that declares the stream."));
+                                            + ", or delete partitions that are left over from an earlier stream."
+                                            + " If adding partitions was interrupted, start an application that declares the stream to complete the change."));
         }
         Set<String> undescribed = plainStreams().map(StreamConfig::name).collect(Collectors.toSet());
         List<Integer> numbers = numbers(undescribed::contains);
@@ -75,10 +79,12 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                     .part("metadata")
                     .problem(FindingKind.PARTITION_MISMATCH, "lacks the metadata of " + Phrases.partitions(numbers))
                     .because("The stream " + Partition.nameOf(stream.name(), numbers.get(0))
-                            + " does not say that it is a partition, so applications that declare " + stream.name()
+                            + " has no metadata that marks it as a partition, so applications that declare "
+                            + stream.name()
                             + " do not start.")
-                    .remedy("An update replaces all metadata. Copy the keys that begin with \"partition.\" from "
-                            + first.name() + ", with the right partition.number."));
+                    .remedy("Copy the metadata keys that begin with \"partition.\" from " + first.name()
+                            + ", and set partition.number to the number of the partition."
+                            + " Include these keys in later updates, because an update replaces all metadata."));
         }
     }
 
@@ -91,12 +97,12 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                 conflict(
                         plain.name(),
                         "shares its name with a stream without partitions",
-                        "Clients that use that name may get either.");
+                        "A client that uses this name may reach either stream.");
             } else if (!hasItsName && subjects.overlaps(SubjectSet.of(plain.subjects()))) {
                 conflict(
                         plain.name(),
                         "shares subjects with stream " + plain.name(),
-                        "That stream stores and acknowledges a publish beside the partition, so a client may get the answer of either.");
+                        "Both the other stream and a partition store and acknowledge a message, so a publisher may get either acknowledgement.");
             }
         });
         for (PartitionedStream other : partitioned) {
@@ -105,7 +111,7 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                 conflict(
                         other.name(),
                         "shares subjects with stream " + other.name(),
-                        "Both have partitions, and it depends on the publisher whether one stores a message or both do.");
+                        "Both streams are partitioned. Depending on the publisher, a message is stored in one of them or in both.");
             }
         }
     }
@@ -114,11 +120,11 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
         add(stream.about()
                 .part(other)
                 .problem(FindingKind.PARTITION_CONFLICT, what)
-                .because("Its partitions are for "
+                .because("The partitions store the subjects "
                         + String.join(", ", stream.first().filters()) + ". " + consequence)
-                .remedy(
-                        "Look at the messages of the other stream, then delete it, or replace it by one with another name and other subjects."
-                                + " A stream that is to have copies can name the partitions as its sources."));
+                .remedy("Check whether you need the messages of the other stream."
+                        + " Then delete that stream, or replace it by one with another name and other subjects."
+                        + " If it should keep copies of the messages, configure the partitions as its sources."));
     }
 
     private Stream<StreamConfig> plainStreams() {

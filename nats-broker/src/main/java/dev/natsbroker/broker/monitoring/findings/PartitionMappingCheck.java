@@ -74,17 +74,17 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
         if (!parts[0].equals(stream.first().mappedToken())) {
             return isOfFormerCount(parts[0], parts[1])
                     ? null
-                    : "No partition stores " + mapped + ": it must begin with "
+                    : "No partition stores " + mapped + ": the destination must begin with "
                             + stream.first().mappedToken() + '.';
         }
-        String sends = "It sends " + subject + " to partition " + parts[1];
+        String sends = "The mapping sends " + subject + " to partition " + parts[1];
         Predicate<String> belongsThere = key -> apply(hash, key).startsWith(parts[1] + '.');
         if (stream.first().key().isEmpty()) {
             // The message key is a header, for which any token, or the subject, may stand.
             return Stream.concat(Stream.of(parts[2]), Stream.of(subject.split("\\.")))
                             .anyMatch(belongsThere)
                     ? null
-                    : sends + ", where neither that subject nor one of its tokens belongs.";
+                    : sends + ", but neither that subject nor any of its tokens is a key of that partition.";
         }
         String key = stream.first().keyIn(parts[2]);
         return key == null || belongsThere.test(key)
@@ -107,14 +107,21 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
     }
 
     private void report(SubjectTransform mapping, String error) {
-        inspection.add(stream.ofWhole(stream.about()
-                .part("mapping " + mapping.source())
-                .problem(FindingKind.PARTITION_MISMATCH, "is divided differently by the mapping of " + mapping.source())
-                .because("The stream has " + stream.first().division() + ", and the mapping is to "
-                        + mapping.destination() + ". " + error
-                        + " A key that is sent to two partitions loses its order.")
-                .remedy("Remove the mapping, which servers do not need since 0.7.0. Or write {{partition("
-                        + stream.first().count()
-                        + ",N)}} in it, where the key is the Nth * of its source. Then reload each server.")));
+        inspection.add(
+                stream.ofWhole(
+                        stream.about()
+                                .part("mapping " + mapping.source())
+                                .problem(
+                                        FindingKind.PARTITION_MISMATCH,
+                                        "is partitioned differently by the mapping of " + mapping.source())
+                                .because(
+                                        "The stream has " + stream.first().division()
+                                                + ", and the mapping's destination is "
+                                                + mapping.destination() + ". " + error
+                                                + " Messages with the same key can go to different partitions and lose their order.")
+                                .remedy(
+                                        "Remove the mapping: since 0.7.0, the server chooses the partition itself. Or use {{partition("
+                                                + stream.first().count()
+                                                + ",N)}} in the destination, where the Nth * of the source is the key. Then reload the configuration of each server.")));
     }
 }

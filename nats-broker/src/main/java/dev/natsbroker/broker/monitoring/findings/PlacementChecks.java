@@ -12,7 +12,7 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
 
     static Finding withoutLeader(Affected stream, String cause) {
         return stream.problem(FindingKind.STREAM_NO_LEADER, "has no leader")
-                .because(cause + " It accepts and delivers nothing.")
+                .because(cause + " The stream cannot store or deliver messages.")
                 .remedy(
                         "Start a majority of its servers, and check the network between them. If they are gone for good,"
                                 + " see \"Lost quorum\" in the manual.");
@@ -44,10 +44,11 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
 
     /** Only the operator's removal of a server says that it will not return. */
     private Finding withoutQuorum(List<String> down) {
-        Finding finding = withoutLeader(stream(), "Of its servers, these are down: " + String.join(", ", down) + '.');
+        Finding finding =
+                withoutLeader(stream(), "These servers of the stream are down: " + String.join(", ", down) + '.');
         return membersOf(record.assignment().servers()).isEmpty()
                 ? finding.remedy(
-                        "All its servers were removed. Start them again, or delete the stream and restore a backup.")
+                        "All servers of the stream were removed from the cluster. Start them again, or delete the stream and restore a backup.")
                 : finding;
     }
 
@@ -56,8 +57,8 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
         return stream()
                 .on(self)
                 .problem(FindingKind.STREAM_NO_LEADER, "cannot be reached from " + self)
-                .because("That server does not hear " + String.join(", ", unheard)
-                        + ". The stream may work for the clients of other servers.")
+                .because("Server " + self + " receives no heartbeats from " + String.join(", ", unheard)
+                        + ". The stream may still work for the clients of other servers.")
                 .remedy("Check the network of " + self + ", and start the servers that have stopped.");
     }
 
@@ -65,8 +66,8 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
         inspection.add(stream()
                 .part(server)
                 .warning(FindingKind.REPLICA_OFFLINE, "lacks its replica on " + server)
-                .because("That server is down, so the stream tolerates one failure less.")
-                .remedy("Start that server, and the replica catches up by itself.")
+                .because("That server is down, so the stream can tolerate fewer additional server failures.")
+                .remedy("Start that server. The replica then catches up by itself.")
                 .since(inspection.ago(inventory.silenceOf(server))));
     }
 
@@ -77,17 +78,18 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
                         "has " + present + " of "
                                 + Phrases.count(record.config().numReplicas(), "replica"));
         String consequence =
-                " Meanwhile the stream and its consumers tolerate fewer failures than num_replicas asks for.";
+                " With fewer replicas than num_replicas, the stream and its consumers tolerate fewer server failures.";
         Move move = record.move();
         if (move != null
                 && membersOf(move.target().servers()).size() >= record.config().numReplicas()) {
-            inspection.add(finding.because("It is being copied to "
+            inspection.add(finding.because("The stream is being copied to "
                             + String.join(", ", move.target().servers()) + '.' + consequence)
-                    .remedy("Wait for the copy."));
+                    .remedy("Wait for the copy to finish."));
         } else {
             inspection.add(finding.because(
-                            "No further server of its cluster fits its placement and has room for it." + consequence)
-                    .remedy("Add such a server, and the stream gets its replica there."
+                            "No other server in the cluster matches the stream's placement and has enough free storage."
+                                    + consequence)
+                    .remedy("Add such a server, and the missing replica is created there automatically."
                             + (present == 0 ? "" : " Or lower num_replicas to " + present + '.')));
         }
     }
@@ -98,14 +100,16 @@ record PlacementChecks(Inspection inspection, AssetInventory inventory, StreamRe
         if (move == null && !record.evacuated().isEmpty()) {
             inspection.add(stream()
                     .warning(FindingKind.MOVE_STALLED, "cannot leave " + String.join(", ", record.evacuated()))
-                    .because("No other server of its cluster fits its placement and has room for it.")
+                    .because(
+                            "The stream is being evacuated, but no other server matches its placement and has enough free storage.")
                     .remedy("Add such a server, or " + cancelling));
         } else if (move != null) {
             downOf(move.target().servers()).stream()
                     .filter(server -> !record.assignment().servers().contains(server))
                     .forEach(server -> inspection.add(stream()
-                            .warning(FindingKind.MOVE_STALLED, "moves to " + server + ", which is down")
-                            .because("If that server had begun to fetch the stream, the move waits for it.")
+                            .warning(FindingKind.MOVE_STALLED, "is moving to " + server + ", which is down")
+                            .because(
+                                    "If that server had started to copy the stream, the move waits until the server is back.")
                             .remedy("Start that server, or " + cancelling)));
         }
     }

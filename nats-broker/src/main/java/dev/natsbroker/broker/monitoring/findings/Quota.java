@@ -41,7 +41,7 @@ record Quota(String name, long used, long limit, boolean isBytes) {
             Affected owner, FindingKind kind, @Nullable Instant refusingSince, @Nullable Duration timeLeft) {
         Affected about = owner.part(name);
         if (refusingSince != null) {
-            return Optional.of(about.problem(kind, "refuses messages for want of " + name)
+            return Optional.of(about.problem(kind, "refuses messages because its " + name + " is full")
                     .because(usage(null))
                     .since(refusingSince));
         }
@@ -53,7 +53,9 @@ record Quota(String name, long used, long limit, boolean isBytes) {
     /** The figures, and the time that is left if there is one. */
     String usage(@Nullable Duration timeLeft) {
         return text(used) + " of " + text(limit) + " are used."
-                + (timeLeft == null ? "" : " At the present growth it is full in " + Phrases.time(timeLeft) + '.');
+                + (timeLeft == null
+                        ? ""
+                        : " At the current growth rate, it is full in " + Phrases.time(timeLeft) + '.');
     }
 
     private String uses() {

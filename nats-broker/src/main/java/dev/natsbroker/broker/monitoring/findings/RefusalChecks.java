@@ -112,7 +112,7 @@ record RefusalChecks(Inspection inspection) {
 
     private static Condition lasting(int perSecond) {
         return new Condition(
-                perSecond == 1 ? "lasting" : "lasting, at " + perSecond + " a second",
+                perSecond == 1 ? "sustained" : "sustained, at " + perSecond + " a second",
                 recent -> recent.streak().seconds() >= LASTING_SECONDS
                         && recent.streak().count()
                                 >= perSecond * recent.streak().seconds());

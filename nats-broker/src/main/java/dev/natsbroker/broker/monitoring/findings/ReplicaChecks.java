@@ -13,8 +13,8 @@ record ReplicaChecks(Inspection inspection, Affected stream) {
     static Finding lagging(Affected stream, String server) {
         return stream.part(server)
                 .warning(FindingKind.REPLICA_LAGGING, "has a lagging replica on " + server)
-                .remedy(
-                        "If it does not catch up, check the findings, the disk and the network there. Restart no other server meanwhile.");
+                .remedy("If it does not catch up, check the findings, the disk and the network of " + server
+                        + ". Do not restart another server until the replica has caught up.");
     }
 
     void run(LedStream led) {
@@ -25,7 +25,8 @@ record ReplicaChecks(Inspection inspection, Affected stream) {
         boolean isBehind = replica.lag() > REPLICA_LAG_MAX || replica.activeNanos() > SILENCE.toNanos();
         if (isBehind && !replica.current() && !replica.offline()) {
             inspection.add(lagging(stream, replica.name())
-                    .because("It is " + Phrases.number(replica.lag()) + " entries behind, and last responded "
+                    .because("The replica is " + Phrases.number(replica.lag())
+                            + " log entries behind, and last responded "
                             + Phrases.time(Duration.ofNanos(replica.activeNanos())) + " ago."));
         }
     }

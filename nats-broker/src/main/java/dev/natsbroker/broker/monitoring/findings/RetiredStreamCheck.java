@@ -51,12 +51,12 @@ record RetiredStreamCheck(Inspection inspection, PartitionedStream stream, List<
                         received > 0 ? FindingSeverity.PROBLEM : FindingSeverity.WARNING,
                         FindingKind.STREAM_RETIRED,
                         "waits on a retired stream")
-                .because("New messages go to the stream's "
-                        + Phrases.count(stream.first().count(), "partition") + ", " + Phrases.messages(received)
-                        + " so far. The client does not get those, although it has no lag.")
-                .remedy("Let it read each of the streams " + Partition.nameOf(stream.name(), 0) + " to "
+                .because("The stream was partitioned, so new messages go to its "
+                        + Phrases.count(stream.first().count(), "partition") + " (" + Phrases.messages(received)
+                        + " so far). The consumer's client does not receive them, although the consumer shows no lag.")
+                .remedy("Change the client to read each of the streams " + Partition.nameOf(stream.name(), 0) + " to "
                         + Partition.nameOf(stream.name(), stream.first().count() - 1)
-                        + ", or one that has them as its sources."
-                        + Silences.hint("it does so already", FindingKind.STREAM_RETIRED)));
+                        + ", or a stream that has them as its sources."
+                        + Silences.hint("the client already does so", FindingKind.STREAM_RETIRED)));
     }
 }

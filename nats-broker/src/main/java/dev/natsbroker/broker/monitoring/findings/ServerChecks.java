@@ -16,19 +16,26 @@ record ServerChecks(Inspection inspection) {
     void run() {
         BrokerView view = inspection.view();
         if (!view.isRunning() || view.isLameDuck()) {
-            inspection.add(inspection
-                    .server()
-                    .warning(FindingKind.SERVER_NOT_READY, "accepts no clients")
-                    .because(view.isLameDuck() ? "It is in lame duck mode." : "It is starting or stopping.")
-                    .remedy("Wait for it. If that takes long, read its log."));
+            inspection.add(
+                    inspection
+                            .server()
+                            .warning(FindingKind.SERVER_NOT_READY, "accepts no clients")
+                            .because(
+                                    view.isLameDuck()
+                                            ? "The server is in lame duck mode, and is about to stop."
+                                            : "The server is starting or stopping.")
+                            .remedy(
+                                    "Wait for it to finish starting or stopping. If that takes unusually long, check the server's log."));
         }
         String memory = view.memoryTrouble();
         if (memory != null) {
-            inspection.add(inspection
-                    .server()
-                    .problem(FindingKind.SERVER_OUT_OF_MEMORY, "has run out of memory")
-                    .because(memory + '.')
-                    .remedy("Give it more memory, or lower max_memory_store and max_pending, and restart it."));
+            inspection.add(
+                    inspection
+                            .server()
+                            .problem(FindingKind.SERVER_OUT_OF_MEMORY, "has run out of memory")
+                            .because(memory + '.')
+                            .remedy(
+                                    "Give the server more memory (-Xmx), or lower max_memory_store and max_pending, and restart it."));
         }
         heap(view);
         new VitalChecks(view).symptoms().forEach(this::report);
@@ -85,14 +92,15 @@ record ServerChecks(Inspection inspection) {
         inspection.add(inspection
                 .server()
                 .warning(FindingKind.SERVER_HEAP, "is short of heap")
-                .because("It keeps " + (total >> 20)
-                        + " MiB for clients, streams and consumers, and refuses the largest holders from "
-                        + (budget.limit() >> 20) + " MiB on." + largest)
+                .because("The server holds " + (total >> 20)
+                        + " MiB of heap for clients, streams and consumers. At "
+                        + (budget.limit() >> 20) + " MiB, it refuses further requests from those that hold the most."
+                        + largest)
                 .remedy(RefusalCause.HEAP_LIMIT.remedy()));
     }
 
     private static String holding(ClientConnection client) {
-        return " " + (client.heap().held() >> 20) + " MiB are for " + client.party() + '.';
+        return " " + (client.heap().held() >> 20) + " MiB are held for " + client.party() + '.';
     }
 
     /** A problem if servers are missing, because those with JetStream are rejected. */
@@ -104,7 +112,10 @@ record ServerChecks(Inspection inspection) {
                     servers.missingServers().isEmpty() ? FindingSeverity.WARNING : FindingSeverity.PROBLEM;
             inspection.add(inspection
                     .server()
-                    .finding(severity, FindingKind.JETSTREAM_NOT_CLUSTERED, "runs JetStream apart from its cluster")
+                    .finding(
+                            severity,
+                            FindingKind.JETSTREAM_NOT_CLUSTERED,
+                            "runs JetStream standalone, although it is in a cluster")
                     .because(alone.cause())
                     .remedy(alone.remedy()));
         }
@@ -115,7 +126,7 @@ record ServerChecks(Inspection inspection) {
                 .judge(owner, FindingKind.CONNECTION_LIMIT)
                 .map(
                         finding -> finding.remedy(
-                                "At the limit, clients are rejected. Raise max_connections, or find those that leak connections."))
+                                "At the limit, new clients are rejected. Raise max_connections, or use /connz to find clients that leak connections."))
                 .ifPresent(inspection::add);
     }
 }

@@ -65,10 +65,12 @@ final class Silences {
 
     private static Finding unknown(Affected owner, String kind, List<String> allowed) {
         return owner.part(kind)
-                .warning(FindingKind.SILENCE_UNKNOWN, "silences a kind of finding that it cannot have")
-                .because("Its metadata has the key " + Subjects.quote(Extensions.SILENCE + kind) + '.')
-                .remedy("Remove it with nats-server doctor --unsilence. It can silence " + String.join(", ", allowed)
-                        + '.');
+                .warning(FindingKind.SILENCE_UNKNOWN, "silences an unknown or inapplicable kind of finding")
+                .because("Its metadata has the key " + Subjects.quote(Extensions.SILENCE + kind)
+                        + ", which has no effect.")
+                .remedy(
+                        "Remove the key with `nats-server doctor --unsilence`. The kinds that can be silenced here are: "
+                                + String.join(", ", allowed) + '.');
     }
 
     static boolean canSilence(Finding finding) {
@@ -95,7 +97,7 @@ final class Silences {
 
     /** The end of a remedy, for a finding that may be intended. */
     static String hint(String condition, FindingKind kind) {
-        return " If " + condition + ", silence this in the console or with nats-server doctor --silence " + kind.label()
-                + '.';
+        return " If " + condition + ", silence this finding in the console or with `nats-server doctor --silence "
+                + kind.label() + "`.";
     }
 }

@@ -47,16 +47,17 @@ record StorageChecks(Inspection inspection) {
             inspection.addImpairment(disk.problem(
                             FindingKind.DISK_SPACE,
                             error == null ? "is full" : "refuses writes: " + FailureText.of(error))
-                    .because("File streams refuse messages. They use " + Phrases.size(outlook.usedBytes()) + '.')
+                    .because("Streams with file storage refuse new messages. They use "
+                            + Phrases.size(outlook.usedBytes()) + '.')
                     .remedy(
                             error == null
                                     ? remedy
-                                    : "If that is a quota, raise it, or purge the largest streams. Otherwise check the disk.")
+                                    : "If a disk quota is exceeded, raise the quota, or purge the largest streams. Otherwise check the disk.")
                     .since(outlook.refusingSince()));
         } else if (free < Math.max(LITTLE_DISK_BYTES, LITTLE_DISK_SHARE * outlook.limitBytes())
                 || Quota.isLittle(outlook.timeLeft())) {
             inspection.add(disk.warning(FindingKind.DISK_SPACE, "has " + Phrases.size(free) + " left")
-                    .because("Of the space for streams, " + quota.usage(outlook.timeLeft()))
+                    .because("Of the disk space available to streams, " + quota.usage(outlook.timeLeft()))
                     .remedy(remedy));
         }
     }
@@ -85,8 +86,9 @@ record StorageChecks(Inspection inspection) {
         long streams = tier.count(inventory.streamsOf(account.name()));
         Quota.ofCount(prefix + "streams", streams, tier.limits().maxStreams())
                 .judge(Affected.account(account.name()), FindingKind.ACCOUNT_LIMIT)
-                .map(finding -> finding.remedy(
-                        "At the limit, no stream or bucket can be created. Delete unused ones, or raise max_streams."))
+                .map(
+                        finding -> finding.remedy(
+                                "At the limit, no stream or bucket can be created. Delete unused ones, or raise the account's max_streams."))
                 .ifPresent(inspection::add);
     }
 
@@ -109,7 +111,9 @@ record StorageChecks(Inspection inspection) {
                         FindingKind.ACCOUNT_STORAGE,
                         mayRefuse ? refusingSince : null,
                         timeLeft)
-                .map(finding -> finding.remedy("Purge or limit the largest streams, or raise the account's limit."))
+                .map(finding -> finding.remedy(
+                        "Purge or limit the largest streams, or raise the account's limit: max_file or max_memory, or the"
+                                + " storage limit in its JWT."))
                 .ifPresent(inspection::add);
     }
 }

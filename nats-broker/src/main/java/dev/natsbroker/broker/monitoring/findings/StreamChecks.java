@@ -26,6 +26,8 @@ final class StreamChecks {
 
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
+    private static final String HANDLE_DEAD_LETTERS =
+            "Inspect the dead letters, for example in the console, and fix the cause. Then redrive or delete them.";
     private static final List<JetStreamError> OF_SIZE =
             List.of(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM, JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
     private static final List<JetStreamError> OF_SPACE = List.of(
@@ -89,8 +91,9 @@ final class StreamChecks {
     private void stalled(Affected stream, Duration stalled) {
         if (stalled.compareTo(SILENCE) > 0) {
             inspection.addIfUnexplained(stream.problem(FindingKind.WORK_STALLED, "gets messages and stores none")
-                    .because("None was committed for " + Phrases.time(stalled) + ", so its publishers get no acks.")
-                    .remedy("Check the disks of its servers and the network between them, and read their logs.")
+                    .because("No message has been committed for " + Phrases.time(stalled)
+                            + ", so publishers receive no acknowledgements.")
+                    .remedy("Check the disks and the logs of the stream's servers, and the network between them.")
                     .since(inspection.ago(stalled)));
         }
     }
@@ -104,9 +107,9 @@ final class StreamChecks {
                 Quota.ofBytes("size limit", figures.bytes(), config.maxBytes()),
                 Quota.ofCount("message limit", figures.messages(), config.maxMsgs()))) {
             quota.judge(stream, FindingKind.STREAM_LIMIT)
-                    .map(finding ->
-                            finding.remedy("At the limit it rejects new messages. Raise the limit, or remove messages."
-                                    + Silences.hint("it is meant to be full", FindingKind.STREAM_LIMIT)))
+                    .map(finding -> finding.remedy(
+                            "At the limit, the stream rejects new messages. Raise the limit (max_bytes or max_msgs), or remove messages."
+                                    + Silences.hint("the stream is meant to be full", FindingKind.STREAM_LIMIT)))
                     .ifPresent(inspection::add);
         }
     }
@@ -120,10 +123,10 @@ final class StreamChecks {
         ApiError error = origin.error();
         if (error != null || silence.compareTo(SILENCE) > 0) {
             inspection.add(stream.part(origin.name())
-                    .problem(FindingKind.SOURCE_FAILING, "gets nothing from " + origin.name())
+                    .problem(FindingKind.SOURCE_FAILING, "receives no messages from " + origin.name())
                     .because(
                             error == null
-                                    ? "The origin does not respond."
+                                    ? "The origin stream of this mirror or source does not respond."
                                     : "The error is: " + error.description() + '.')
                     .remedy(remedyFor(error))
                     .since(inspection.ago(silence)));
@@ -131,25 +134,28 @@ final class StreamChecks {
             inspection.add(
                     stream.part(origin.name())
                             .warning(FindingKind.SOURCE_LAGGING, "lags behind " + origin.name())
-                            .because("It lacks " + Phrases.messages(origin.lag()) + '.')
+                            .because("The stream has yet to copy " + Phrases.messages(origin.lag())
+                                    + " from its origin.")
                             .remedy(
-                                    "It catches up by itself. If the lag grows, check the network to the origin, and this stream's disk."));
+                                    "The stream normally catches up by itself. If the lag grows, check the network to the origin, and this stream's disk."));
         }
     }
 
     /** The error is this stream's own if it rejects the next message. */
     private static String remedyFor(@Nullable ApiError error) {
         if (error != null && error.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH)) {
-            return "The mirror keeps the messages of the former origin. Back it up if you need those, then delete it and create it again.";
+            return "The origin stream was replaced, and the mirror still holds the old origin's messages."
+                    + " Back up the mirror if you need them, then delete it and create it again.";
         }
         if (error != null && OF_SIZE.stream().anyMatch(error::is)) {
-            return "Raise the size limit that the error names, or delete the message at the origin.";
+            return "Raise the size limit of this stream, such as max_msg_size, or delete the message at the origin.";
         }
         if (error != null && OF_SPACE.stream().anyMatch(error::is)) {
             return "Raise the limit that the error names, or remove messages from this stream.";
         }
-        return "Create the origin, or correct its name in this stream. For another account, domain or server, check the imports and the"
-                + " connection. The stream tries again within two minutes.";
+        return "Create the origin stream, or correct its name in this stream's configuration."
+                + " If the origin is in another account or domain, or on another server, check the imports and the"
+                + " connection. The stream retries within two minutes.";
     }
 
     private static Instant latestOf(Instant one, Instant other) {
@@ -188,9 +194,8 @@ final class StreamChecks {
         if (figures.messages() > 0 && subjects != null && entry.subjects().overlaps(subjects)) {
             return Optional.of(stream.warning(
                             FindingKind.DEAD_LETTERS, "holds " + Phrases.count(figures.messages(), "dead letter"))
-                    .because("Consumers gave up on these messages.")
-                    .remedy("Look at the causes, then redrive or delete them."
-                            + Silences.hint("they are kept on purpose", FindingKind.DEAD_LETTERS)));
+                    .because("Consumers could not process these messages, and stored them here as dead letters.")
+                    .remedy(HANDLE_DEAD_LETTERS + Silences.hint("they are kept on purpose", FindingKind.DEAD_LETTERS)));
         }
         return Optional.empty();
     }
@@ -211,8 +216,8 @@ final class StreamChecks {
                             entry.name(),
                             consumer.info().name())
                     .warning(FindingKind.DEAD_LETTERS, "has written dead letters")
-                    .because("It gave up on messages, and sent them to " + subject + '.')
-                    .remedy("Look at the causes, then redrive or delete them." + Inspection.ENDS_BY_ITSELF)
+                    .because("The consumer could not process some messages, and sent them to " + subject + '.')
+                    .remedy(HANDLE_DEAD_LETTERS + Inspection.ENDS_BY_ITSELF)
                     .last(last));
         }
     }

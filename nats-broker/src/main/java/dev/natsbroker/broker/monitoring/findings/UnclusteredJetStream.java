@@ -26,6 +26,7 @@ public record UnclusteredJetStream(String cause, String remedy) {
                         "A JetStream cluster requires `server_name` to be set: give each server its own, and restart it.")
                 : new UnclusteredJetStream(
                         "This server has no system account" + CONSEQUENCE,
-                        "A JetStream cluster requires one: set `system_account`, or remove `no_system_account`, and restart it.");
+                        "A JetStream cluster requires a system account: set `system_account`, or remove `no_system_account`,"
+                                + " and restart the server.");
     }
 }

@@ -47,7 +47,8 @@ public record VitalChecks(BrokerView view) {
             return Optional.of(failingDisk("cannot be written", "Test writes fail: " + error + '.'));
         }
         if (running.compareTo(HUNG) >= 0) {
-            return Optional.of(failingDisk("does not respond", "A sync has run for " + running.toSeconds() + " s."));
+            return Optional.of(
+                    failingDisk("does not respond", "An fsync has been running for " + running.toSeconds() + " s."));
         }
         return disk.syncs().isSlow() ? Optional.of(slowDisk(disk.syncs())) : Optional.empty();
     }
@@ -69,8 +70,9 @@ public record VitalChecks(BrokerView view) {
                 view.serverName(),
                 "undeleted",
                 "Server " + view.serverName() + " cannot delete files",
-                "They take space, and may hold deleted or erased messages. The first is " + error + '.',
-                "Check their owner, permissions and attributes, and whether another program has them open. The server keeps trying.",
+                "Obsolete files still use disk space, and may contain deleted or erased messages. The first is " + error
+                        + '.',
+                "Check the files' owner, permissions and attributes, and whether another program has them open. The server keeps trying.",
                 null);
     }
 
@@ -80,9 +82,9 @@ public record VitalChecks(BrokerView view) {
                 false,
                 view.serverName(),
                 "The disk of " + view.serverName() + " is slow",
-                "Most syncs have taken " + SyncTimes.SLOW.toMillis() + " ms or more. The latest took up to "
+                "Most recent fsyncs have taken " + SyncTimes.SLOW.toMillis() + " ms or more. The latest took up to "
                         + syncs.recent().toMillis() + " ms.",
-                "Check whether the volume is throttled, failing or shared with other work. Raise its IOPS, or use a faster one.");
+                "Check whether the volume is throttled, failing or shared with other work. Raise its IOPS, or use a faster volume.");
     }
 
     /** Leaf nodes are often on networks that nobody can mend at night. */
@@ -95,10 +97,10 @@ public record VitalChecks(BrokerView view) {
                 link.kind().label() + ' ' + link.server(),
                 "The " + (isLeaf ? "leaf node connection" : link.kind().label()) + " between " + view.serverName()
                         + " and " + link.server() + " keeps breaking",
-                "It was lost " + link.count()
-                        + " times while both servers ran, and with it the messages on their way. The last reason was: "
+                "The connection was lost " + link.count()
+                        + " times while both servers were running, and messages in transit were lost. The last reason was: "
                         + link.reason() + '.',
-                "Check the network between them, and the timeouts of firewalls, proxies and load balancers.",
+                "Check the network between the two servers, and the timeouts of firewalls, proxies and load balancers.",
                 view.now().minus(link.ago()));
     }
 
@@ -109,9 +111,11 @@ public record VitalChecks(BrokerView view) {
                 server,
                 "The clock of " + server + " is " + ClockOffsets.text(offset) + " the cluster's",
                 hasMajority
-                        ? "JetStream keeps the time of the majority, and prefers other leaders. Certificates and JWTs expire by the wrong clock."
-                        : "No majority of the clocks agrees, so this may be the right one, and messages can expire at the wrong time.",
-                "Synchronize the clocks of all servers, as with NTP. No restart is needed.");
+                        ? "JetStream uses the time of the majority, and prefers other servers as leaders."
+                                + " Certificates and JWTs still expire by the wrong clock on that server."
+                        : "No majority of the servers agrees on the time, so it is unknown which clock is correct."
+                                + " Messages can expire at the wrong time.",
+                "Synchronize the clocks of all servers, for example with NTP. No restart is needed.");
     }
 
     private Symptom fullHeap(HeapUse heap) {
@@ -122,6 +126,7 @@ public record VitalChecks(BrokerView view) {
                 "Server " + view.serverName() + " is short of heap",
                 "After garbage collections, " + (heap.liveBytes() >> 20) + " of " + (heap.maxBytes() >> 20)
                         + " MiB are still in use.",
-                "Give it more memory, or lower max_memory_store. If it is embedded, look at what the application keeps.");
+                "Give the server more memory (-Xmx), or lower max_memory_store."
+                        + " If the server is embedded, also check the application's own heap use.");
     }
 }

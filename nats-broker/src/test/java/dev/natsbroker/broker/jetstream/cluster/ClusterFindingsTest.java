@@ -149,6 +149,7 @@ class ClusterFindingsTest {
 
         cluster.stop("S2");
         expect("S1", "Server S1 has no meta leader", "Start a majority of the JetStream servers");
+        expect("S1", "Server S1 has no meta leader", "repair the link between that leader and S1");
         expect("S1", "Stream jobs has no leader", "Start a majority of its servers");
         assertThat(remedies("S1", "?acc=APP")).containsKey("JetStream is impaired on server S1");
 

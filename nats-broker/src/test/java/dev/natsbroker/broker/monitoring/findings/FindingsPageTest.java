@@ -28,7 +28,7 @@ class FindingsPageTest {
 
     @Test
     void shouldHaveARowForEachCause() throws IOException {
-        GeneratedTable table = new GeneratedTable("| cause | finding | from |");
+        GeneratedTable table = new GeneratedTable("| cause | finding | threshold |");
         for (RefusalCause cause : RefusalCause.values()) {
             Rule rule = RefusalChecks.ruleOf(cause);
             if (rule == null) {
