@@ -68,10 +68,8 @@ final class CheckpointFetch {
      */
     CompletableFuture<Replacement> fetch(ReplicatedLog log, long index, boolean trustsOwn) {
         return new Retries(context.clusterClock(), replica.lane())
-                .await(
-                        HEARTBEAT_TIMEOUT,
-                        () -> isCancelled || !others(log.status()).isEmpty())
-                .thenCompose(isAnyOnline -> startOf(log))
+                .await(HEARTBEAT_TIMEOUT, () -> isCancelled || isFirstChoiceOnline(log.status()))
+                .thenCompose(isOnline -> startOf(log))
                 .thenComposeAsync(
                         start -> {
                             long least = Math.max(start, index);
@@ -83,6 +81,14 @@ final class CheckpointFetch {
                             return found;
                         },
                         replica.lane());
+    }
+
+    /** Which heartbeat arrives first must not decide whose checkpoint is taken. */
+    private boolean isFirstChoiceOnline(GroupStatus known) {
+        String leader = known.leader();
+        return leader == null || leader.equals(context.self())
+                ? !others(known).isEmpty()
+                : context.livePeers().isOnline(leader);
     }
 
     /** The leader comes first, because it is sure to have the log that follows its checkpoint. */

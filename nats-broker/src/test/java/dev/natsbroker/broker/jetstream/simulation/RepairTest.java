@@ -189,6 +189,30 @@ class RepairTest {
 
     @Test
     void shouldSkipOnlyTheLogThatAMajorityHasApplied() {
+        assertSkipsOnlyAppliedLog(Duration.ZERO);
+    }
+
+    /** The follower has restarted, and so has only its latest checkpoint to offer. */
+    @Test
+    void shouldWaitForTheCheckpointOfALeaderWhoseHeartbeatIsLate() {
+        assertSkipsOnlyAppliedLog(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void shouldTakeTheCheckpointOfAFollowerIfTheLeaderIsNeverHeard() {
+        create("s");
+        stop("S3");
+        publish("s", 100);
+        world.runFor(SETTLING);
+        world.servers.get(leaderOf("s")).losesHeartbeats = true;
+
+        SimulatedServer returned = start("S3");
+
+        assertThat(world.runUntil(Duration.ofSeconds(10), () -> returned.receivedCallBytes > 100_000))
+                .isTrue();
+    }
+
+    private void assertSkipsOnlyAppliedLog(Duration leaderUnheardFor) {
         String neighbour = createWithNeighbour("s");
         stop("S3");
         publish("s", 100);
@@ -199,7 +223,11 @@ class RepairTest {
         publish(neighbour, 500);
         world.runFor(SETTLING);
 
+        SimulatedServer leader = world.servers.get("S1");
+        leader.losesHeartbeats = !leaderUnheardFor.isZero();
         SimulatedServer third = start("S3");
+        world.runFor(leaderUnheardFor);
+        leader.losesHeartbeats = false;
         world.runFor(SETTLING);
 
         assertThat(third.receivedCallBytes).as("the rest comes by the log").isLessThan(200_000);
