@@ -29,6 +29,8 @@ public final class ServerSubjects {
             "CONSUMER.CREATE.",
             "CONSUMER.DURABLE.");
 
+    private static final byte[][] PLACING = allOf("$JS.API.STREAM.CREATE.", "$JS.API.STREAM.RESTORE.");
+
     private ServerSubjects() {}
 
     /** Whether a server takes a message on this subject for a request or an acknowledgement, in any domain, and also behind a gateway. */
@@ -61,6 +63,11 @@ public final class ServerSubjects {
     public static boolean namesSubjects(byte[] b, int off, int len) {
         int endpoint = len > 0 && b[off] == '$' ? endpoint(b, off, off + len) : -1;
         return endpoint >= 0 && startsWithAny(b, endpoint, off + len, CONFIGURING);
+    }
+
+    /** Whether it is a request for a new stream in this server's own domain. */
+    public static boolean placesStream(byte[] b, int off, int len) {
+        return len > 0 && b[off] == '$' && startsWithAny(b, off, off + len, PLACING);
     }
 
     /** Whether it can be the reply subject of a consumer's flow control request, as that arrives from any account or cluster. */

@@ -256,6 +256,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 said.text("remote_account"),
                 said.is("is_hub"),
                 nodes.options().isolates() || said.is("isolate"),
+                false,
                 LeafRules.ofAccepted(
                         said,
                         announced,

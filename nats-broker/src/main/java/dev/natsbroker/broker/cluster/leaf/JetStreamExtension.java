@@ -5,8 +5,11 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ExtensionHint;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.message.LeafOrigin;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.RoutedSubjects;
+import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Objects;
@@ -47,14 +50,20 @@ public final class JetStreamExtension {
 
     private final Supplier<BrokerOptions> options;
     private final Supplier<Eligibility> eligibility;
+    private final Supplier<LeafOrigin> origin;
     private final ServerLog log;
     /** The hub's latest response for the system account. */
     private volatile Answer answer = Answer.NONE;
 
-    /** Both suppliers are queried on each use. */
-    public JetStreamExtension(Supplier<BrokerOptions> options, Supplier<Eligibility> eligibility, ServerLog log) {
+    /** The suppliers are queried on each use. */
+    public JetStreamExtension(
+            Supplier<BrokerOptions> options,
+            Supplier<Eligibility> eligibility,
+            Supplier<LeafOrigin> origin,
+            ServerLog log) {
         this.options = options;
         this.eligibility = eligibility;
+        this.origin = origin;
         this.log = log;
     }
 
@@ -96,6 +105,16 @@ public final class JetStreamExtension {
     /** Adds the extension request to a CONNECT. */
     static PeerHandshake ask(PeerHandshake connect, Account account) {
         return connect.with(ASKED, account.isSystem() ? OF_SYSTEM : OF_ACCOUNT);
+    }
+
+    /** Tells the meta leader where a local client wants a stream, if this server can store it. */
+    Message withOrigin(Message message) {
+        boolean placesStream = message.origin() != null
+                && ServerSubjects.placesStream(
+                        message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        return placesStream && options.get().jetStream().enabled()
+                ? origin.get().addTo(message)
+                : message;
     }
 
     private boolean isAtHubOfSystem(LeafRemote remote) {

@@ -254,7 +254,8 @@ final class LeafLink implements LinkedSink {
             return false;
         }
         if (peer.rules().maySend(message, queues)) {
-            return send(DeniedTopics.emptiedIfDenied(message, queues, peer.rules()), queues, batch);
+            Message sent = peer.isExtendedHub() ? withOrigin(message, queues) : message;
+            return send(DeniedTopics.emptiedIfDenied(sent, queues, peer.rules()), queues, batch);
         }
         if (peer.isHub() && peer.rules().closesDomainTo(message)) {
             // The hub never sees this request, so it cannot report it.
@@ -263,6 +264,12 @@ final class LeafLink implements LinkedSink {
         return peer.isHub()
                 && !hasOwnStream(message)
                 && refuseWrite(message, peer.rules().out());
+    }
+
+    /** A request that the header would make too large is sent without it. */
+    private Message withOrigin(Message message, QueueNames queues) {
+        Message enlarged = node.nodes.extension().withOrigin(message);
+        return enlarged == message || fits(enlarged, queues) ? enlarged : message;
     }
 
     void reportDropped(String text) {

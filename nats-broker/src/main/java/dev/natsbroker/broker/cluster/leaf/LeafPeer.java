@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param remoteAccount the account on the remote server
  * @param isHub whether it is the hub, and this server the leaf node
  * @param isIsolated whether the interest of other leaf nodes is withheld from it
+ * @param isExtendedHub whether this server extends its JetStream over this connection
  * @param rules the subjects that may cross the connection
  */
 record LeafPeer(
@@ -22,6 +23,7 @@ record LeafPeer(
         String remoteAccount,
         boolean isHub,
         boolean isIsolated,
+        boolean isExtendedHub,
         LeafRules rules) {
 
     /** The INFO or CONNECT field of a server with a cluster port. */

@@ -172,8 +172,8 @@ final class SolicitedLeafNode extends LeafNode {
         }
         LeafRemoteOptions options = remote.options();
         JetStreamExtension extension = nodes.extension();
-        List<String> apart =
-                extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
+        boolean isExtended = extension.answered(said, remote.account(), asksToExtend);
+        List<String> apart = extension.keptApart(remote.account(), isExtended);
         nodes.tryCount(remote.account(), NO_LIMIT);
         events.bound(remote.account());
         establish(new LeafPeer(
@@ -183,6 +183,7 @@ final class SolicitedLeafNode extends LeafNode {
                 said.text("remote_account"),
                 !options.hub(),
                 options.isolates() || nodes.options().isolates(),
+                isExtended,
                 LeafRules.ofSolicited(said, options, apart, remote.account())));
         refresh(); // it missed any change made before it was registered as established
     }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.UnknownFields;
+import dev.natsbroker.broker.message.LeafOrigin;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.refusal.Refusal;
@@ -173,6 +174,12 @@ final class ApiRequest {
     @Nullable
     MessageSender origin() {
         return origin;
+    }
+
+    /** Null unless the client is connected to a leaf node that extends this JetStream. */
+    @Nullable
+    LeafOrigin leafOrigin() {
+        return LeafOrigin.parse(header(LeafOrigin.HEADER));
     }
 
     /** The requesting client as shown in advisories; {@code search} is called only the first time. */

@@ -23,6 +23,7 @@ import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.LeafOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,11 +44,14 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(3);
 
     @Override
-    public CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request) {
+    public CompletableFuture<Created> create(
+            JetStreamAccount account, StreamConfigRequest request, @Nullable LeafOrigin leaf) {
         StreamKey key = new StreamKey(account.name(), request.config().name());
         boolean isNew = catalog().find(key) == null;
-        return queries()
-                .originOf(key)
+        CompletableFuture<?> joined = leaf != null && isNew
+                ? queries().awaitJoined(leaf, request.config())
+                : CompletableFuture.completedFuture(null);
+        return joined.thenCombine(queries().originOf(key, leaf), (done, cluster) -> cluster)
                 .thenCompose(cluster -> decisions()
                         .create(account, request, cluster)
                         .exceptionallyCompose(failure -> isUnavailable(failure)
@@ -141,10 +145,13 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     /** The meta leader restores the stream as a standalone server does. The cluster then adopts it, and moves it to where it belongs. */
     @Override
-    public Restore admitRestore(JetStreamAccount account, StreamConfig requested) {
+    public Restore admitRestore(JetStreamAccount account, StreamConfig requested, @Nullable LeafOrigin leaf) {
         StreamKey key = new StreamKey(account.name(), requested.name());
-        CompletableFuture<String> origin = queries().originOf(key);
+        CompletableFuture<String> origin = queries().originOf(key, leaf);
         StreamConfig config = decisions().admission(account).forRestore(requested);
+        if (leaf != null) {
+            queries().requireJoined(leaf, config);
+        }
         decisions().requirePlaceable(account.name(), config);
         return new Restore(config, restored -> adopt(restored, key), localInfo -> place(key, origin));
     }

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.LeafOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +39,8 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
         implements StreamAdmin {
     /** A standalone nats-server also sets {@code did_create} for an existing stream. */
     @Override
-    public CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request) {
+    public CompletableFuture<Created> create(
+            JetStreamAccount account, StreamConfigRequest request, @Nullable LeafOrigin leaf) {
         boolean isNew = account.find(request.config().name()) == null;
         return account.create(request.config(), request.pedantic())
                 .thenCompose(StreamEntry::whenListening)
@@ -80,7 +82,7 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     }
 
     @Override
-    public Restore admitRestore(JetStreamAccount account, StreamConfig requested) {
+    public Restore admitRestore(JetStreamAccount account, StreamConfig requested, @Nullable LeafOrigin leaf) {
         return new Restore(
                 account.admission().forRestore(requested),
                 CompletableFuture::completedFuture,

@@ -54,7 +54,7 @@ final class RestoreApi {
     private CompletionStage<ApiResponse> begin(
             ApiRequest request, RestoreRequest wanted, CompletableFuture<PublishRights> rights) {
         JetStreamAccount account = request.account();
-        StreamAdmin.Restore admitted = admin.admitRestore(account, wanted.config);
+        StreamAdmin.Restore admitted = admin.admitRestore(account, wanted.config, request.leafOrigin());
         StreamRestore restore = account.restores().begin(admitted.config());
         RestoreReceiver receiver = new RestoreReceiver(
                 context,

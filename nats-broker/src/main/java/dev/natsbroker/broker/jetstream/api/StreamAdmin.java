@@ -13,6 +13,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
+import dev.natsbroker.broker.message.LeafOrigin;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ interface StreamAdmin {
             Function<StreamInfo, CompletableFuture<String>> placement) {}
 
     /** Creates a stream, or finds one with the same configuration. */
-    CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request);
+    CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request, @Nullable LeafOrigin leaf);
 
     /** Updates a stream, unless it has another {@link Revision} than an expected one; returns its info. */
     CompletableFuture<String> update(
@@ -83,7 +84,7 @@ interface StreamAdmin {
     CompletableFuture<?> deleteAll(String account);
 
     /** Checks a stream that is about to be restored on this server. */
-    Restore admitRestore(JetStreamAccount account, StreamConfig requested);
+    Restore admitRestore(JetStreamAccount account, StreamConfig requested, @Nullable LeafOrigin leaf);
 
     /** Completes when the clients of other clusters can reach the subscriptions that this server has now. */
     default CompletableFuture<?> awaitGatewayInterest() {

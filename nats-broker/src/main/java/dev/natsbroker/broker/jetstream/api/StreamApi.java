@@ -66,7 +66,7 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         StreamConfigRules.checkCreateRequest(wanted.config(), request.token(STREAM));
         admitDestinations(request, wanted.config());
         return guard.admit(request, wanted.config())
-                .thenCompose(admitted -> admin.create(request.account(), wanted))
+                .thenCompose(admitted -> admin.create(request.account(), wanted, request.leafOrigin()))
                 .thenApply(created -> ApiResponse.of("stream_create_response")
                         .inline(created.info())
                         .optional("did_create", created.didCreate())

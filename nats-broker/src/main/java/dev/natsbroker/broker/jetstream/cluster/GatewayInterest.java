@@ -22,6 +22,11 @@ record GatewayInterest(ClusterContext cluster) {
                 CONFIRM, any -> cluster.parts().links().roundTripOnGateways().thenApply(done -> true));
     }
 
+    /** Completes when the other clusters know the subscriptions of {@code server}, and it has read what they had sent before. */
+    CompletableFuture<Boolean> confirmAt(String server) {
+        return cluster.ask(server, CONFIRM, true);
+    }
+
     /** Never fails: a server of release 0.8.0 rejects the call. */
     CompletableFuture<?> await() {
         Topology around = cluster.parts().topology().get();
@@ -35,7 +40,7 @@ record GatewayInterest(ClusterContext cluster) {
                         cluster.livePeers().online().entrySet().stream()
                                 .filter(each ->
                                         each.getValue().profile().cluster().equals(around.cluster()))
-                                .map(each -> cluster.ask(each.getKey(), CONFIRM, true))));
+                                .map(each -> confirmAt(each.getKey()))));
         return CompletableFuture.anyOf(confirmed, cluster.clusterClock().pause(TIMEOUT, cluster.control()));
     }
 }

@@ -16,7 +16,9 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.LeafOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,11 +131,16 @@ public final class StreamQueries {
                                                 .orElseGet(Retries::unavailable))));
     }
 
-    /** Completes when the servers that answer know the stream as this one does, and what they have sent before has arrived. */
+    /**
+     * Completes when the servers that answer know the stream as this one does, and what they and the clusters behind their gateways have sent
+     * before has arrived.
+     */
     public CompletableFuture<Void> awaitKnownToAll(StreamKey key) {
         InfoRequest request = new InfoRequest(List.of(key), catalog.revision(), "");
         CompletableFuture<?> answers = CompletableFuture.allOf(cluster.livePeers().online().keySet().stream()
-                .map(server -> cluster.ask(server, INFOS, request).exceptionally(failure -> new Infos(Map.of())))
+                .map(server -> cluster.ask(server, INFOS, request)
+                        .thenCompose(infos -> new GatewayInterest(cluster).confirmAt(server))
+                        .exceptionally(failure -> false))
                 .toArray(CompletableFuture[]::new));
         return CompletableFuture.anyOf(answers, cluster.clusterClock().pause(SHORT_TIMEOUT, cluster.control()))
                 .thenCompose(known -> new RequestDrain(cluster).await());
@@ -321,12 +328,50 @@ public final class StreamQueries {
     }
 
     /** The cluster in which a client requested a stream; this server's cluster if none was reported. */
-    public CompletableFuture<String> originOf(StreamKey key) {
+    public CompletableFuture<String> originOf(StreamKey key, @Nullable LeafOrigin leaf) {
+        // A leaf node also reports its cluster, for older releases. That report must not be left for the next request.
+        CompletableFuture<String> reported = reportedOriginOf(key);
+        return leaf == null ? reported : CompletableFuture.completedFuture(leaf.cluster());
+    }
+
+    private CompletableFuture<String> reportedOriginOf(StreamKey key) {
         String own = cluster.name();
         return isSuperCluster()
                 ? beforeDecision(cluster.attempts().await(ORIGIN_TIMEOUT, () -> origins.containsKey(key)))
                         .thenApply(isTold -> Objects.requireNonNullElse(origins.remove(key), own))
                 : CompletableFuture.completedFuture(own);
+    }
+
+    /** Like {@link #requireJoined}, but it waits briefly for servers that are joining. */
+    public CompletableFuture<?> awaitJoined(LeafOrigin leaf, StreamConfig config) {
+        return beforeDecision(
+                        cluster.attempts().await(cluster.forWrites(CHANGE_TIMEOUT), () -> !isJoining(leaf, config)))
+                .thenRun(() -> requireJoined(leaf, config));
+    }
+
+    /** Fails with 10005 if a stream would go to the hub only because the servers of its client's leaf node cluster have not joined yet. */
+    public void requireJoined(LeafOrigin leaf, StreamConfig config) {
+        if (isJoining(leaf, config)) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException(
+                    "no suitable peers for placement, peer offline: the leaf node cluster '" + leaf.cluster()
+                            + "' has not joined the JetStream cluster of its hub; retry, check the leaf node connection of its system"
+                            + " account, or name another cluster in the placement");
+        }
+    }
+
+    private boolean isJoining(LeafOrigin leaf, StreamConfig config) {
+        String named = config.placement() == null ? "" : config.placement().cluster();
+        if (!named.isEmpty() && !named.equals(leaf.cluster())) {
+            return false;
+        }
+        int needed = Math.min(leaf.servers(), Math.max(1, config.numReplicas()));
+        List<ServerRecord> known = catalog.servers().values().stream()
+                .filter(server -> server.profile().cluster().equals(leaf.cluster()))
+                .toList();
+        long heard = known.stream()
+                .filter(server -> server.removed() || cluster.livePeers().isOnline(server.name()))
+                .count();
+        return known.size() < needed || heard <= needed / 2;
     }
 
     private boolean isSuperCluster() {

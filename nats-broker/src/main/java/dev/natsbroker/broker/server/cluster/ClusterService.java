@@ -29,6 +29,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jwt.AccountChange;
+import dev.natsbroker.broker.message.LeafOrigin;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -99,7 +100,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 environment.random(),
                 broker.clients()::nextId,
                 passwords);
-        this.extension = new JetStreamExtension(broker::options, this::eligibility, server.log());
+        this.extension = new JetStreamExtension(broker::options, this::eligibility, this::leafOrigin, server.log());
         this.routes = options.cluster().enabled() ? openRoutes() : null;
         this.leafNodes = openLeafNodes(admission);
         this.gateways = options.gateway().enabled() ? openGateways() : null;
@@ -294,9 +295,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public Topology topology() {
         BrokerOptions options = broker.options();
         boolean hasGateways = options.gateway().enabled();
-        // A leaf node without a cluster is known by its own name, as on its connection to the hub.
-        String name =
-                Objects.requireNonNullElse(hasGateways ? options.gateway().name() : clusterName(), broker.serverName());
+        String name = placementName(options);
         return new Topology(
                 name,
                 Math.max(serversMin(options), configuredServers()),
@@ -304,6 +303,17 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 routedServers(true),
                 hasGateways ? gatewayState(name) : Topology.Gateways.NONE,
                 extension.awaitsHub());
+    }
+
+    /** A leaf node without a cluster is known by its own name, as on its connection to the hub. */
+    private String placementName(BrokerOptions options) {
+        return Objects.requireNonNullElse(
+                options.gateway().enabled() ? options.gateway().name() : clusterName(), broker.serverName());
+    }
+
+    private LeafOrigin leafOrigin() {
+        return new LeafOrigin(
+                placementName(broker.options()), 1 + routedServers(true).size());
     }
 
     /** The topology before the ports for other servers are open. */

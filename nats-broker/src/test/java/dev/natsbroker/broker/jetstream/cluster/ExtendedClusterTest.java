@@ -3,11 +3,19 @@ package dev.natsbroker.broker.jetstream.cluster;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.codeOf;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.config;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +107,73 @@ class ExtendedClusterTest {
                         == 0);
 
         assertThat(atHub.serversOf("edge")).containsExactly("L1");
+    }
+
+    @Test
+    void shouldPlaceTheFirstStreamOfALeafNodeThere() {
+        startLeafNode("L1", "S1", "extension_hint: will_extend", "");
+
+        createWhenPossible("L1", "first", 1);
+
+        assertThat(cluster.connect("S1").serversOf("first")).containsExactly("L1");
+    }
+
+    @Test
+    void shouldPlaceTheFirstReplicatedStreamOfAClusterOfLeafNodesThere() {
+        startLeafCluster("");
+
+        createWhenPossible("L2", "first", 2);
+
+        assertThat(cluster.connect("S1").serversOf("first")).containsExactly("L1", "L2");
+    }
+
+    /** Until the connection to the hub is up, the leaf node has nobody to ask, and a request would time out. */
+    private ClusterClient connectThroughHub(String leafNode) {
+        ClusterClient atEdge = cluster.connect(leafNode);
+        Account account = Objects.requireNonNull(
+                cluster.server(leafNode).view().accounts().find("APP"));
+        byte[] subject = "$JS.API.STREAM.CREATE.any".getBytes(UTF_8);
+        cluster.await("the interest of the hub", () -> {
+            Matches<Subscription> matches = account.interest().match(subject, 0, subject.length);
+            return IntStream.range(0, matches.plainCount())
+                    .anyMatch(i ->
+                            matches.plain(i).sink() instanceof LinkSink link && link.kind() == ConnectionKind.LEAF);
+        });
+        return atEdge;
+    }
+
+    private void createWhenPossible(String leafNode, String stream, int replicas) {
+        ClusterClient atEdge = connectThroughHub(leafNode);
+        cluster.await(
+                "the stream", () -> codeOf(atEdge.api("STREAM.CREATE." + stream, config(stream, replicas, ""))) == 0);
+    }
+
+    @Test
+    void shouldPlaceAtTheHubOnlyOnRequestWhileALeafNodeCannotJoin() {
+        cluster.connect("S1").create("old", 1, "");
+        cluster.startWith(
+                "L1", leafNode("L1", "S1", "extension_hint: will_extend", "").replace("sys:sys@", "sys:wrong@"));
+        ClusterClient atEdge = connectThroughHub("L1");
+
+        atEdge.create("old", 1, "");
+        atEdge.create("named", 1, "'placement':{'cluster':'C1'}");
+        JsonNode created = atEdge.api("STREAM.CREATE.near", config("near", 1, ""));
+        JsonNode restored = atEdge.api("STREAM.RESTORE.near", "{'config':{'name':'near'}}");
+
+        assertThat(List.of(created, restored))
+                .allSatisfy(refused -> assertThat(refused.toString()).contains("10005", "cluster 'L1'"));
+        assertThat(codeOf(cluster.connect("S1").api("STREAM.INFO.near", ""))).isEqualTo(10059);
+    }
+
+    @Test
+    void shouldPlaceAtTheHubWhatALeafNodeCannotHold() {
+        startLeafNode("L1", "S1", "extension_hint: will_extend", "");
+        cluster.startWith("L2", leafNode("L2", "S2", "extension_hint: will_extend, enabled: false", ""));
+
+        createWhenPossible("L1", "replicated", 3);
+        connectThroughHub("L2").create("single", 1, "");
+
+        assertThat(cluster.connect("S1").serversOf("replicated")).containsExactly("S1", "S2", "S3");
     }
 
     @Test
