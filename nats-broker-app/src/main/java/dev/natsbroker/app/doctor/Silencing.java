@@ -25,11 +25,14 @@ record Silencing(String stream, @Nullable String consumer, SilenceRequest reques
 
     static Silencing of(Map<String, String> flags) {
         boolean removes = flags.containsKey("--unsilence");
-        if (removes == flags.containsKey("--silence")
-                || removes == flags.containsKey("--reason")
-                || flags.containsKey("--monitor")) {
-            throw new EndpointException(
-                    "use either --silence with --reason, or --unsilence without --reason; both need --server instead of --monitor");
+        if (removes == flags.containsKey("--silence")) {
+            throw new EndpointException("use either --silence or --unsilence");
+        }
+        if (removes == flags.containsKey("--reason")) {
+            throw new EndpointException(removes ? "--unsilence takes no --reason" : "--silence needs a --reason");
+        }
+        if (flags.containsKey("--monitor")) {
+            throw new EndpointException("--silence and --unsilence need --server instead of --monitor");
         }
         String kind = flags.getOrDefault(removes ? "--unsilence" : "--silence", "");
         if (!removes
@@ -76,7 +79,7 @@ record Silencing(String stream, @Nullable String consumer, SilenceRequest reques
         } catch (IllegalStateException | JacksonException e) {
             throw new EndpointException("the request on " + subject + " has failed: " + e.getMessage());
         }
-        return request.kind() + (request.remove() ? " is not" : " is") + " silenced for "
+        return request.kind() + (request.remove() ? " is no longer" : " is") + " silenced for "
                 + (consumer == null ? "" : "consumer " + consumer + " of ") + "stream " + stream + '.';
     }
 }

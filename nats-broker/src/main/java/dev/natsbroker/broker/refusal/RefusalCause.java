@@ -73,7 +73,7 @@ public enum RefusalCause {
             "has refused {subscription} for lack of permission",
             "Allow the subject in the user's subscribe permissions. The client must then subscribe again."),
     DELIVERY_DENIED(
-            "has withheld {message} of a consumer for lack of permission",
+            "has withheld {message} from a reader for lack of permission",
             "Allow the subject in the user's subscribe permissions, or exclude it from the consumer's filter."),
     CONSOLE_DENIED(
             "has denied {operation} to users of the console",
@@ -88,7 +88,7 @@ public enum RefusalCause {
     HEAP_LIMIT(
             "has refused {operation} for lack of heap",
             "Make the client release resources, such as subscriptions that it no longer needs, or give the"
-                    + " server a larger heap (-Xmx)."),
+                    + " server a larger heap (-Xmx). Raising the limit that the error names does not help."),
     MESSAGE_TOO_LARGE(
             "has refused {message} that exceeded a size limit",
             "Send smaller messages, use an object store, or raise max_payload or max_control_line."),
@@ -131,7 +131,7 @@ public enum RefusalCause {
                     + " The stream resumes automatically when the file is readable."),
     NOT_LOADED(
             "has had {failure} to load stored data",
-            "Find the cause in the server's log. Then restore the stream from a backup, or create the consumer again."),
+            "Find the cause in the server's log. If the log names a consumer, recreate the consumer. Otherwise restore the stream from a backup."),
     MESSAGE_INVALID(
             "has refused {message} that its configuration does not allow",
             "Correct the publisher, or update the stream so that it allows these messages."),

@@ -55,7 +55,7 @@ public final class ApiGuard {
 
     private void refused(byte[] subject, int offset, int length) {
         String text = "JetStream: nothing is published to " + Subjects.quote(subject, offset, length)
-                + " for account '" + account + "', because the server does not use its API for a user;"
+                + " for account '" + account + "', because a user's message must not be redirected to the server's API;"
                 + " change the republish destination, deliver subject or reply subject that leads there";
         log.refused(Level.WARN, RefusalCause.INDIRECT_PUBLISH_DENIED.of(text).in(account));
     }

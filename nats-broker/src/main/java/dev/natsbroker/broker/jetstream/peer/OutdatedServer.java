@@ -25,11 +25,11 @@ public record OutdatedServer(String name, ReleaseNumber release) {
     /** How to go on. */
     public String remedy() {
         return "Stop all servers and start all with release " + ReleaseNumber.OWN
-                + ", or "
+                + ". Alternatively, "
                 + (isRefused()
-                        ? "upgrade the older servers one by one, with an outage until a majority is upgraded"
-                        : "finish the upgrade")
-                + ". A rolling upgrade has to go release by release.";
+                        ? "upgrade the older servers one by one, which causes an outage until a majority is upgraded"
+                        : "upgrade the remaining servers one by one")
+                + ". Next time, upgrade release by release to avoid this.";
     }
 
     /** All of it, for the log and the health check. */

@@ -57,7 +57,8 @@ record ConfigurationChecks(Inspection inspection) {
 
     private static Finding explain(Finding finding, UnappliedConfiguration wanted) {
         if (wanted.files().isEmpty()) {
-            return finding.because(OLD_IN_EFFECT + " The reason was returned to the code that requested the reload.")
+            return finding.because(OLD_IN_EFFECT
+                            + " The reason is in the exception that the reload has thrown; see the application's log.")
                     .remedy("Correct the options, and reload the configuration.");
         }
         Path file = wanted.files().get(0);

@@ -155,7 +155,7 @@ final class ConsumerDiagnosis {
                 info.numDeadLettersHeld() == 0
                         ? finding.because("Dead letters are suspended: " + info.deadLetterError() + '.')
                                 .remedy(
-                                        "Send the update that the cause describes, and keep the metadata unchanged. Dead letters then resume.")
+                                        "Update the stream or consumer that the cause names with its unchanged configuration, as a user with permission to publish to the dead letter subject. Dead letters then resume.")
                         : finding.because("No dead letter can be stored for "
                                         + Phrases.messages(info.numDeadLettersHeld()) + ": " + info.deadLetterError()
                                         + '.')
@@ -239,7 +239,7 @@ final class ConsumerDiagnosis {
             return Optional.of(
                     stuck.because(
                                     "Unacknowledged messages block " + Phrases.messages(info.numDeferred())
-                                            + " with the same keys, and the consumer has reached its limit of deferred messages.")
+                                            + " with the same keys. No more messages can wait behind them, so delivery has stopped.")
                             .remedy(
                                     "Find out why the oldest pending message is not acknowledged."
                                             + " Set max_deliver and dead letters, so that a failing message cannot block its key forever."));

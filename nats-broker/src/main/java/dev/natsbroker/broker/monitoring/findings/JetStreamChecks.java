@@ -69,7 +69,7 @@ final class JetStreamChecks {
                 // releases
                 .problem(FindingKind.TAKEOVER_INCOMPLETE, "has not finished taking over the data of nats-server")
                 .because(causeOf(problem))
-                .remedy("Check the server's log, which says what the takeover is waiting for."));
+                .remedy("Start any server that the takeover is waiting for. If all are running, check their logs."));
     }
 
     private void store(Collection<LaneFigures> lanes) {
@@ -77,11 +77,10 @@ final class JetStreamChecks {
                 JetStreamProblems.failedWrites(engine),
                 FindingKind.STORE_FAILED,
                 "has failed to write to its disk",
-                "Depending on the error, repair the disk, raise the limit of open files, or move back the store's"
-                        + " directory. The server then recovers automatically."
-                        + " If the server has created a new directory in its place, move that aside first."
-                        + " If files were deleted or replaced while the server was running, restart it, and restore the"
-                        + " missing data from a backup.");
+                "Fix the cause of the error, such as a faulty disk or the limit of open files."
+                        + " The server then recovers automatically."
+                        + " If the store's directory was moved, move aside any new directory in its place, and move back the original."
+                        + " If files were deleted or replaced, restart the server, and restore the missing data from a backup.");
         new StorageChecks(inspection)
                 .server(
                         engine,

@@ -65,7 +65,7 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                                             + ", but that of " + other.name() + " specifies " + other.division()
                                             + ". Messages with the same key can go to different partitions and lose their order.")
                             .remedy(
-                                    "Correct the metadata of "
+                                    "Set the partition count and key of " + first.name() + " in the metadata of "
                                             + Phrases.partitions(others.stream()
                                                     .map(Partition::number)
                                                     .toList())
@@ -122,7 +122,7 @@ record PartitionLayoutChecks(Inspection inspection, PartitionedStream stream, Li
                 .problem(FindingKind.PARTITION_CONFLICT, what)
                 .because("The partitions store the subjects "
                         + String.join(", ", stream.first().filters()) + ". " + consequence)
-                .remedy("Check whether you need the messages of the other stream."
+                .remedy("Check whether you need the messages of the stream that is not a partition."
                         + " Then delete that stream, or replace it by one with another name and other subjects."
                         + " If it should keep copies of the messages, configure the partitions as its sources."));
     }

@@ -84,7 +84,7 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
             return Stream.concat(Stream.of(parts[2]), Stream.of(subject.split("\\.")))
                             .anyMatch(belongsThere)
                     ? null
-                    : sends + ", but neither that subject nor any of its tokens is a key of that partition.";
+                    : sends + ", which is the wrong partition for any key in that subject.";
         }
         String key = stream.first().keyIn(parts[2]);
         return key == null || belongsThere.test(key)
@@ -118,7 +118,7 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
                                         "The stream has " + stream.first().division()
                                                 + ", and the mapping's destination is "
                                                 + mapping.destination() + ". " + error
-                                                + " Messages with the same key can go to different partitions and lose their order.")
+                                                + " Messages that use this mapping can be lost, or be stored in the wrong partition and lose their order.")
                                 .remedy(
                                         "Remove the mapping: since 0.7.0, the server chooses the partition itself. Or use {{partition("
                                                 + stream.first().count()
