@@ -34,6 +34,10 @@ interface ChangeLog {
     /** Fails if the position is that of another database, or of other subjects. */
     void requireOwn(Position saved);
 
+    /** What the source's messages name as their origin; null if no resync needs that. */
+    @Nullable
+    ChangeOrigin originOfChanges();
+
     /** Where the engine goes on. Fails if the database no longer has all changes after the saved position. */
     Position resume(SourceState saved);
 

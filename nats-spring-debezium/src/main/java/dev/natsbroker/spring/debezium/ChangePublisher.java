@@ -40,6 +40,7 @@ final class ChangePublisher {
     private final TargetStreams streams;
     private final StreamEnds ends;
     private final String epoch;
+    private final @Nullable String origin;
     private final @Nullable Duration deleteTtl;
     private final BooleanSupplier isLockHeld;
 
@@ -57,10 +58,21 @@ final class ChangePublisher {
             String epoch,
             @Nullable Duration deleteTtl,
             BooleanSupplier isLockHeld) {
+        this(jetStream, ends, epoch, null, deleteTtl, isLockHeld);
+    }
+
+    ChangePublisher(
+            JetStreamOperations jetStream,
+            StreamEnds ends,
+            String epoch,
+            @Nullable ChangeOrigin origin,
+            @Nullable Duration deleteTtl,
+            BooleanSupplier isLockHeld) {
         this.jetStream = jetStream;
         this.streams = new TargetStreams(jetStream, deleteTtl != null);
         this.ends = ends;
         this.epoch = epoch;
+        this.origin = origin == null ? null : origin.toHeader();
         this.deleteTtl = deleteTtl;
         this.isLockHeld = isLockHeld;
     }
@@ -131,6 +143,9 @@ final class ChangePublisher {
         }
         if (place != null) {
             spec.header(LogPlace.HEADER, place.toHeader(epoch));
+        }
+        if (origin != null) {
+            spec.header(ChangeOrigin.HEADER, origin);
         }
         return deleteTtl != null && message.isDelete() ? spec.timeToLive(deleteTtl) : spec;
     }

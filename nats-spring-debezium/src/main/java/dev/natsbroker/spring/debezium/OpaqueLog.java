@@ -33,6 +33,11 @@ record OpaqueLog(String source, String connector, String subjects) implements Ch
     }
 
     @Override
+    public @Nullable ChangeOrigin originOfChanges() {
+        return null;
+    }
+
+    @Override
     public Position resume(SourceState saved) {
         return saved.position();
     }

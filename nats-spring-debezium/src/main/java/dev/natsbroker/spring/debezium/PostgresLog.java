@@ -106,6 +106,11 @@ final class PostgresLog implements ChangeLog {
     }
 
     @Override
+    public ChangeOrigin originOfChanges() {
+        return ChangeOrigin.of(source, database.facts().identity());
+    }
+
+    @Override
     public Position resume(SourceState state) {
         Facts facts = database.facts();
         Position saved = state.position();

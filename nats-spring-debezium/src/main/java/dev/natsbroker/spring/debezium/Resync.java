@@ -60,6 +60,9 @@ final class Resync implements AutoCloseable {
 
         /** Runs the work between two batches of the engine. */
         void hold(Runnable work);
+
+        /** Lets a long step end early. */
+        void requireWanted();
     }
 
     private enum Phase {
@@ -86,7 +89,8 @@ final class Resync implements AutoCloseable {
     private final ChangeMessages messages;
     private final StoredTable stored;
     private final List<String> formerIds;
-    private final SingletonSupplier<List<String>> otherOrigins;
+    private final SharedSubjects shared;
+    private final SingletonSupplier<Boolean> isTruncationSafe = SingletonSupplier.of(this::hasSubjectsToItself);
     private final Set<String> allSubjects = new TreeSet<>();
     private final List<String> suspects = new ArrayList<>();
 
@@ -113,7 +117,7 @@ final class Resync implements AutoCloseable {
         this.id = table.id();
         this.table = table;
         this.formerIds = gate.formerIdsOf(table);
-        this.otherOrigins = SingletonSupplier.of(() -> SharedSubjects.originsBeside(source, id));
+        this.shared = new SharedSubjects(source, id);
         this.scope = owner.request().scope();
         this.owner = owner;
         this.capture = capture;
@@ -161,6 +165,7 @@ final class Resync implements AutoCloseable {
     @Nullable
     ResyncReport step() {
         stored.refresh();
+        shared.refresh();
         try {
             phase = switch (phase) {
                 case AWAITING_WRITERS -> owner.haveWritersEnded(table) ? Phase.CATCHING_UP : Phase.AWAITING_WRITERS;
@@ -288,7 +293,7 @@ final class Resync implements AutoCloseable {
         if (subject.lacksKey()) {
             return mayTruncate(subject);
         }
-        if (placeOf(row) == null && hasShardWithSameNames()) {
+        if (shared.isFromOtherSource(row) || (placeOf(row) == null && shared.isAmbiguous(row))) {
             return false;
         }
         // Debezium's router adds to the key, but not to that of a row which another transform has dropped.
@@ -306,18 +311,23 @@ final class Resync implements AutoCloseable {
                 && (row.table().equals(id) || formerIds.contains(row.table()));
     }
 
-    /** Then only the epoch in its place shows that a row is from this source. */
-    private boolean hasShardWithSameNames() {
-        String database = "database '" + source.engine().get("database.dbname") + "'";
-        return otherOrigins.obtain().stream().anyMatch(origin -> origin.contains(database));
-    }
-
     /** Rerouted or shared subjects may also have the rows of other tables. */
     private boolean mayTruncate(ChangeMessage subject) {
         return !source.engine().skips(Envelopes.TRUNCATE)
                 && (cause() == Cause.OPERATOR
-                        || (subject.table().equals(usualSubjectsOf(id))
-                                && otherOrigins.obtain().isEmpty()));
+                        || (subject.table().equals(usualSubjectsOf(id)) && isTruncationSafe.obtain()));
+    }
+
+    /** If the user may not read all positions, only the rows themselves show another source. */
+    private boolean hasSubjectsToItself() {
+        if (shared.hasOtherSource()) {
+            return false;
+        }
+        return !shared.hasHiddenSource()
+                || stored.rowsWithoutKey(usualSubjectsOf(id)).noneMatch(row -> {
+                    owner.requireWanted();
+                    return shared.isFromOtherSource(row);
+                });
     }
 
     private Phase compare() {
@@ -383,8 +393,10 @@ final class Resync implements AutoCloseable {
         return scope != Scope.STORED_ROWS && (!mayBeRemoved || scope == Scope.DRY_RUN || cause().wantsAllRows());
     }
 
+    /** A row that has moved here from another shard is published even if it is equal, or no resync of this source could delete it. */
     private boolean isOutdated(StoredRow row, ChangeMessage present) {
         return (scope == Scope.EQUAL_ROWS && cause().wantsAllRows())
+                || (scope != Scope.DRY_RUN && isOwn(row) && shared.isFromOtherSource(row))
                 || ((isOwn(row) || cause() != Cause.SUSPICION || scope == Scope.DRY_RUN)
                         && !row.hasRowOf(StateStore.JSON.readTree(present.payload())));
     }

@@ -261,6 +261,7 @@ final class SourceRunner implements Runnable {
                             source.jetStream(),
                             new StreamEnds(source.name(), streamEnds),
                             position.epoch(),
+                            source.log().originOfChanges(),
                             settings.deleteTtl(),
                             held::isHeld),
                     gate,

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The rows of one table as its streams have them. It lists their subjects page by page. Used by one thread; calls block. */
 final class StoredTable {
@@ -64,6 +65,18 @@ final class StoredTable {
 
     private Supplier<Optional<StoredRow>> ask(ChangeMessage message) {
         return reader.last(targets.streamsOf(message), message.subject());
+    }
+
+    /** All messages on these subjects that have no key. Each is fetched when it is needed. */
+    Stream<StoredRow> rowsWithoutKey(String subjects) {
+        String subject = subjects + "." + Tokens.NO_KEY;
+        return streamsOf(subjects).stream()
+                .flatMap(stream -> Stream.iterate(
+                                reader.next(stream, subject, 0),
+                                Optional::isPresent,
+                                row -> reader.next(
+                                        stream, subject, row.orElseThrow().sequence()))
+                        .map(Optional::orElseThrow));
     }
 
     boolean isLive(ChangeMessage message, StoredRow row) {

@@ -378,7 +378,8 @@ final class TableKeeper implements AutoCloseable {
                             : !latest.id().equals(request.id()));
         }
 
-        private void requireWanted() {
+        @Override
+        public void requireWanted() {
             if (!isRunning.getAsBoolean() || isSuperseded() || !resync.isCurrent()) {
                 throw new CancellationException();
             }

@@ -85,6 +85,14 @@ public final class StreamReader {
                 .or(() -> last(streams.subList(1, streams.size()), subject).get());
     }
 
+    /** The first message on a subject after this sequence. */
+    public Optional<StoredRow> next(String stream, String subject, long sequence) {
+        return request("STREAM.MSG.GET." + stream, Map.of("next_by_subj", subject, "seq", sequence + 1))
+                .get()
+                .optional("message")
+                .map(message -> rowOf(stream, message));
+    }
+
     private StoredRow rowOf(String stream, JsonNode message) {
         return new StoredRow(
                 stream,
