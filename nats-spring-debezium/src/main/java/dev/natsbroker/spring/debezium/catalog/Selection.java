@@ -3,6 +3,7 @@ package dev.natsbroker.spring.debezium.catalog;
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.data.Envelope.Operation;
+import io.debezium.relational.Key;
 import io.debezium.relational.Key.KeyMapper;
 import io.debezium.relational.TableEditor;
 import io.debezium.relational.TableId;
@@ -142,9 +143,11 @@ public final class Selection {
                 .forEach(column -> editor.addColumn(io.debezium.relational.Column.editor()
                         .name(column.name())
                         .create()));
-        return mapper.getKeyKolumns(editor.create()).stream()
-                .map(io.debezium.relational.Column::name)
-                .toList();
+        // The mapper's own method has another name from Debezium 3.8 on.
+        return new Key.Builder(editor.create())
+                .customKeyMapper(mapper).build().keyColumns().stream()
+                        .map(io.debezium.relational.Column::name)
+                        .toList();
     }
 
     boolean vouchesFor(String type) {
