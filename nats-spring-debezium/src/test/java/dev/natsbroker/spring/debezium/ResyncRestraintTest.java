@@ -8,6 +8,8 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.spring.debezium.resync.TableStore;
+import dev.natsbroker.spring.kv.KeyValueOperations;
 import io.nats.client.Nats;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.impl.Headers;
@@ -423,6 +425,9 @@ class ResyncRestraintTest extends PostgresFixture {
         streams.addStream(stream().maxMessages(2).maxMessagesPerSubject(1).build());
         jdbc.execute("INSERT INTO orders VALUES (1), (2), (3)");
         run();
+        // The source knows only the limits that it has seen.
+        TableStore tables = new StateStore(instance.bean(KeyValueOperations.class), name).tables();
+        await().until(() -> tables.read().trimmed().contains("public.orders"));
 
         streams.updateStream(stream().maxMessagesPerSubject(1).build());
         migrateWhileStopped("UPDATE orders SET note = 'a' WHERE id = 3; ALTER TABLE orders ADD paid BOOLEAN");
