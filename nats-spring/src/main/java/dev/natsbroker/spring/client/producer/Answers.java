@@ -30,7 +30,7 @@ final class Answers {
         if (reply.outcome() instanceof PublishOutcome.Stored stored) {
             for (Acknowledged each : Acknowledged.by(stamp, stored.ack(), reply, protocol::tagOf)) {
                 PendingPublish publish = protocol.find(stamp, each.number());
-                if (publish != null) {
+                if (publish != null && awaitsAnswer(publish)) {
                     acknowledged(publish, each.ack(), reply, now, changed);
                 }
             }
@@ -38,11 +38,17 @@ final class Answers {
         }
         PendingPublish publish = protocol.find(stamp, stamp.number());
         if (publish != null
+                && awaitsAnswer(publish)
                 && stamp.equals(publish.stamp())) { // a later attempt may succeed where an earlier one was refused
             changed.add(Objects.requireNonNull(publish.queue()));
             failed(publish, reply.outcome(), now);
         }
         return changed;
+    }
+
+    /** A message that is moving to a new partition is in no queue, and gets its outcome from a probe. */
+    private static boolean awaitsAnswer(PendingPublish publish) {
+        return publish.queue() != null;
     }
 
     private void acknowledged(PendingPublish publish, PublishAck ack, Reply reply, long now, Set<StreamQueue> changed) {

@@ -15,8 +15,10 @@ final class Destination {
     private int pending;
     private long lastStored;
 
-    Destination(String subject) {
+    /** @param partition the partition that the subject addresses, if any; a lookup does not find one that is not open yet */
+    Destination(String subject, @Nullable String partition) {
         this.subject = subject;
+        this.group = partition == null ? null : new Group(true, partition);
     }
 
     String subject() {

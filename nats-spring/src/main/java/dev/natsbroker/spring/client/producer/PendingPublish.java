@@ -76,6 +76,15 @@ final class PendingPublish {
         return partitioning;
     }
 
+    /** The name of its partition; null unless its stream is partitioned. */
+    @Nullable
+    String partition() {
+        Partitioning stream = partitioning;
+        StreamMessage given = call.message();
+        String key = stream == null ? null : stream.keyOf(given.subject(), given.headers());
+        return stream == null || key == null ? null : stream.streamOf(stream.partitionOf(key));
+    }
+
     void address(StreamMessage addressed, @Nullable Partitioning stream) {
         message = addressed;
         partitioning = stream;

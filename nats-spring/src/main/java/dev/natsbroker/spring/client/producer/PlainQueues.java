@@ -77,7 +77,8 @@ final class PlainQueues {
 
     void add(PendingPublish publish) {
         if (publish.isOrdered()) {
-            Destination destination = destinations.computeIfAbsent(publish.subject(), Destination::new);
+            Destination destination = destinations.computeIfAbsent(
+                    publish.subject(), subject -> new Destination(subject, publish.partition()));
             destination.retain();
             publish.destination(destination);
             shared.add(publish);
