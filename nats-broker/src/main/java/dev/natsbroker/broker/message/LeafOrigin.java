@@ -10,21 +10,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the name of the leaf node's cluster
  * @param servers how many JetStream servers of that cluster the leaf node is connected to, itself included
+ * @param serversMax how many that cluster can have, judging by its connected and configured servers
  */
-public record LeafOrigin(String cluster, int servers) {
+public record LeafOrigin(String cluster, int servers, int serversMax) {
     /** The header of the request. Releases up to 0.8.0 neither set nor read it. */
     public static final String HEADER = "Broker-Leaf-Origin";
 
-    private static final Pattern VALUE = Pattern.compile("([1-9]\\d{0,5}) (.+)");
+    private static final Pattern VALUE = Pattern.compile("([1-9]\\d{0,5}) ([1-9]\\d{0,5}) (.+)");
 
     /** Null if the header is missing or malformed. */
     public static @Nullable LeafOrigin parse(@Nullable String value) {
         Matcher parts = VALUE.matcher(value == null ? "" : value);
-        return parts.matches() ? new LeafOrigin(parts.group(2), Integer.parseInt(parts.group(1))) : null;
+        return parts.matches()
+                ? new LeafOrigin(parts.group(3), Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)))
+                : null;
     }
 
     /** A copy of {@code request} with the header. */
     public Message addTo(Message request) {
-        return HeaderEdit.setting(HEADER, servers + " " + cluster).copy(request, new OutboundMessage());
+        return HeaderEdit.setting(HEADER, servers + " " + serversMax + " " + cluster)
+                .copy(request, new OutboundMessage());
     }
 }

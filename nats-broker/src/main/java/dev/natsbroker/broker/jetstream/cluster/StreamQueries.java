@@ -13,6 +13,7 @@ import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -360,8 +361,7 @@ public final class StreamQueries {
     }
 
     private boolean isJoining(LeafOrigin leaf, StreamConfig config) {
-        String named = config.placement() == null ? "" : config.placement().cluster();
-        if (!named.isEmpty() && !named.equals(leaf.cluster())) {
+        if (config.numReplicas() > leaf.serversMax() || isPlacedByRequest(leaf, config)) {
             return false;
         }
         int needed = Math.min(leaf.servers(), Math.max(1, config.numReplicas()));
@@ -372,6 +372,17 @@ public final class StreamQueries {
                 .filter(server -> server.removed() || cluster.livePeers().isOnline(server.name()))
                 .count();
         return known.size() < needed || heard <= needed / 2;
+    }
+
+    /** Tags may select the hub on purpose. If only the leaf node has them, the placement fails with 10005 anyway. */
+    private static boolean isPlacedByRequest(LeafOrigin leaf, StreamConfig config) {
+        Placement placement = config.placement();
+        if (placement == null) {
+            return false;
+        }
+        return placement.cluster().isEmpty()
+                ? !placement.tags().isEmpty()
+                : !placement.cluster().equals(leaf.cluster());
     }
 
     private boolean isSuperCluster() {

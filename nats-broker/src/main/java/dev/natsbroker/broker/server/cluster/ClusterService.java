@@ -312,8 +312,9 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     }
 
     private LeafOrigin leafOrigin() {
-        return new LeafOrigin(
-                placementName(broker.options()), 1 + routedServers(true).size());
+        int connected = 1 + routedServers(true).size();
+        int configured = routes == null ? 1 : Math.max(2, configuredServers());
+        return new LeafOrigin(placementName(broker.options()), connected, Math.max(connected, configured));
     }
 
     /** The topology before the ports for other servers are open. */

@@ -157,6 +157,8 @@ class ExtendedClusterTest {
 
         atEdge.create("old", 1, "");
         atEdge.create("named", 1, "'placement':{'cluster':'C1'}");
+        atEdge.create("tagged", 1, "'placement':{'tags':['!edge']}");
+        atEdge.create("replicated", 3, "");
         JsonNode created = atEdge.api("STREAM.CREATE.near", config("near", 1, ""));
         JsonNode restored = atEdge.api("STREAM.RESTORE.near", "{'config':{'name':'near'}}");
 
