@@ -36,6 +36,9 @@ final class SharedSubjects {
     /** Whether each of the other sources that have read this database has lost its position. */
     private final Map<String, Boolean> areGone = new HashMap<>();
 
+    /** The sources of other databases that have been logged. */
+    private final Set<String> shards = new HashSet<>();
+
     SharedSubjects(Source source, String table) {
         this.source = source;
         this.table = table;
@@ -54,8 +57,17 @@ final class SharedSubjects {
         if (origin == null || origin.source().equals(source.name())) {
             return false;
         }
-        return !origin.database().equals(own.obtain().database())
-                || !areGone.computeIfAbsent(origin.source(), this::isGone);
+        if (origin.database().equals(own.obtain().database())) {
+            return !areGone.computeIfAbsent(origin.source(), this::isGone);
+        }
+        if (shards.add(origin.source())) {
+            log.info(
+                    "Source '{}' removes no row of {} that source '{}' has published from another database; if that is its former name, delete the outdated rows downstream",
+                    source.name(),
+                    table,
+                    origin.source());
+        }
+        return true;
     }
 
     /** For a row of an earlier release: whether a shard with this database's name may have published it. */
