@@ -77,10 +77,10 @@ final class JetStreamChecks {
                 JetStreamProblems.failedWrites(engine),
                 FindingKind.STORE_FAILED,
                 "has failed to write to its disk",
-                "Fix the cause of the error, such as a faulty disk or the limit of open files."
+                "Repair the disk, or raise the limit of open files if the error names it."
                         + " The server then recovers automatically."
                         + " If the store's directory was moved, move aside any new directory in its place, and move back the original."
-                        + " If files were deleted or replaced, restart the server, and restore the missing data from a backup.");
+                        + " If files were deleted or replaced while the server was running, restart it, and restore the missing data from a backup.");
         new StorageChecks(inspection)
                 .server(
                         engine,
