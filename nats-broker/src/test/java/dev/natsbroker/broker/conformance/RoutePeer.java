@@ -97,9 +97,14 @@ final class RoutePeer implements AutoCloseable {
         return lines;
     }
 
-    /** Requires that the server says exactly these lines until it has dealt with everything. */
+    /** Requires that the server says exactly these lines until it has dealt with everything, apart from gossip. */
     void expectUntilPong(String... lines) {
-        assertThat(linesUntilPong()).containsExactly(lines);
+        assertThat(linesUntilPong().stream().filter(line -> !isGossip(line))).containsExactly(lines);
+    }
+
+    /** The news of a third server comes from another event loop, so no PONG is ordered with it. */
+    private boolean isGossip(String line) {
+        return line.startsWith("INFO ") && !line.contains(info.path("server_id").asString());
     }
 
     /** The next line that does not concern the system account or the liveness of servers. */
