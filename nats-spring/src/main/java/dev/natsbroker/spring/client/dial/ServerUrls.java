@@ -35,13 +35,12 @@ public final class ServerUrls {
         String path = part(parts, "path");
         boolean needsEscape = NAME.matcher(host).matches() && !isHostOfUri(host);
         // jnats appends 4222 to the end of any URL without a port.
-        boolean needsPort =
-                port.isEmpty() && (scheme.startsWith("ws") || !path.isEmpty() || parts.group("port") != null);
+        boolean needsPort = port.isEmpty() && (!path.isEmpty() || parts.group("port") != null);
         if (!needsEscape && !needsPort) {
             return url;
         }
         return scheme + part(parts, "login") + (needsEscape ? escape(host) : host) + ":"
-                + (port.isEmpty() ? defaultPort(scheme) : port) + path;
+                + (port.isEmpty() ? defaultPort(scheme, path) : port) + path;
     }
 
     /** The text with the original names in place of escaped ones. */
@@ -53,7 +52,10 @@ public final class ServerUrls {
         return Objects.requireNonNullElse(parts.group(name), "");
     }
 
-    private static String defaultPort(String scheme) {
+    private static String defaultPort(String scheme, String path) {
+        if (path.isEmpty()) {
+            return "4222"; // as in jnats, also for a WebSocket: applications rely on it
+        }
         return switch (scheme) {
             case "ws://" -> "80";
             case "wss://" -> "443";

@@ -22,8 +22,8 @@ class ServerUrlsTest {
         "nats://host:, nats://host:4222",
         "nats://host/, nats://host:4222/",
         "nats://host., nats://host.:4222",
-        "ws://host, ws://host:80",
-        "WSS://host, wss://host:443",
+        "ws://host/, ws://host:80/",
+        "WSS://host/, wss://host:443/",
         "wss://host/path, wss://host:443/path",
         "wss://a:b%40@host/path/, wss://a:b%40@host:443/path/",
         "wss://host:1/path, wss://host:1/path",
@@ -36,6 +36,12 @@ class ServerUrlsTest {
     })
     void shouldReadAUrlAsTheGoClientDoes(String url, String expected) {
         assertThat(parsed(url)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ws://host", "wss://host", "wss://a:b@host", "ws://[::1]", "ws://nats_1"})
+    void shouldKeepTheDefaultPortOfJnatsForAWebSocketUrlWithoutAPath(String url) {
+        assertThat(parsed(url)).isEqualTo(url + ":4222");
     }
 
     @ParameterizedTest
