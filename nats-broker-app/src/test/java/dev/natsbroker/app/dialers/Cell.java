@@ -60,6 +60,11 @@ record Cell(Dialer dialer, Address address, Tls tls) {
                 && (tls == Tls.OFF || tls == Tls.RIGHT || isForEachHost || address == Address.NAME);
     }
 
+    /** For a URL without a path, the starter keeps the port of jnats, whatever the scheme. */
+    private int defaultPort() {
+        return (dialer == Dialer.STARTER_OVER_WEBSOCKET ? Protocol.CLIENT : dialer.protocol).defaultPort(tls);
+    }
+
     @SuppressWarnings("try") // the dialer only has to run meanwhile
     private String received(Certificates certificates) throws IOException {
         Protocol protocol = dialer.protocol;
@@ -67,7 +72,7 @@ record Cell(Dialer dialer, Address address, Tls tls) {
         try (var server = new RecordingServer(
                 dialer,
                 isProxy ? "127.0.0.1" : address.listening,
-                address == Address.DEFAULT_PORT && !isProxy ? protocol.defaultPort(tls) : 0,
+                address == Address.DEFAULT_PORT && !isProxy ? defaultPort() : 0,
                 tls.isOffered() ? certificates.ofServer(tls) : null)) {
             String login = protocol.hasLoginInUrl() ? "app:" + RecordingServer.PASSWORD + "@" : "";
             String url = address.url(protocol.scheme(tls), login, isProxy ? protocol.defaultPort(tls) : server.port());
