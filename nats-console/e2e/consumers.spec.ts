@@ -39,7 +39,7 @@ test('a reader sees why a consumer is stuck, and on which messages', async ({ pa
   await signIn('reader', `/streams/${stream}?tab=consumers`);
   await expect(page.getByRole('row', { name: 'worker' })).toContainText('Stuck');
   await link(page, 'worker').click();
-  await expect(page.getByRole('alert')).toContainText('max_ack_pending allows no more');
+  await expect(page.getByRole('alert')).toContainText('which fills max_ack_pending');
   await expect(page.getByRole('figure', { name: 'Lag over time' })).toContainText('Ack pending 2');
   for (const name of ['Pause', 'Reset', 'Delete']) await expect(button(page, name)).toBeDisabled();
   await link(page, 'Pending').click();
