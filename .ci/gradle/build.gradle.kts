@@ -1,5 +1,5 @@
 // The first application of the manual, in Kotlin. The check appends the Gradle block of getting-started.md.
-import org.springframework.boot.gradle.plugin.SpringBootPlugin
+import io.spring.gradle.dependencymanagement.dsl.DependencyManagementExtension
 
 plugins {
     id("org.springframework.boot")
@@ -12,11 +12,14 @@ apply(plugin = "org.springframework.boot.aot")
 
 group = "com.example"
 
+val bootBom = "org.springframework.boot:spring-boot-dependencies:${property("boot")}"
+
 // The two ways to import Spring Boot's versions: the plugin enforces them, and a platform only proposes them.
 if (property("bom") == "plugin") {
     apply(plugin = "io.spring.dependency-management")
+    the<DependencyManagementExtension>().imports { mavenBom(bootBom) }
 } else {
-    dependencies { implementation(platform(SpringBootPlugin.BOM_COORDINATES)) }
+    dependencies { implementation(platform(bootBom)) }
 }
 
 dependencies {
@@ -36,7 +39,7 @@ tasks.test {
 fun versionsWith(libraries: List<String>): Map<String, String> {
     val starters = listOf("webflux", "actuator", "jdbc", "websocket", "test").map { "org.springframework.boot:spring-boot-starter-$it" }
     val resolved = configurations.create("with${libraries.size}")
-    resolved.dependencies.add(dependencies.platform(SpringBootPlugin.BOM_COORDINATES))
+    resolved.dependencies.add(dependencies.platform(bootBom))
     resolved.dependencies.addAll((starters + libraries).map(dependencies::create))
     resolved.resolve()
     return resolved.incoming.resolutionResult.allComponents.mapNotNull { it.moduleVersion }.associate { "${it.module}" to it.version }
