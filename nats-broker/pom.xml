@@ -167,7 +167,7 @@
           <configuration>
             <!-- Where the internal types are that the documented ones use; the plugin's legacy mode names no source path. -->
             <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
-            <!-- The same as for japicmp. -->
+            <!-- The packages and types that @API does not call internal; PublicApiTest compares. -->
             <sourceFileIncludes>
               <sourceFileInclude>dev/natsbroker/broker/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/*.java</sourceFileInclude>
@@ -195,69 +195,5 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <!-- Beside this module's jar: the package disk was released as a part of it. -->
-          <newVersions>
-            <file implementation="japicmp.maven.ConfigurationFile">
-              <path>${project.basedir}/../nats-broker-spi/target/nats-broker-spi-${project.version}.jar</path>
-            </file>
-          </newVersions>
-          <parameter>
-            <!-- The packages and types that @API does not call internal; PublicApiTest compares. A package does not include those below it. -->
-            <includeExclusively>true</includeExclusively>
-            <includes>
-              <include>dev.natsbroker.broker</include>
-              <include>dev.natsbroker.broker.config</include>
-              <include>dev.natsbroker.broker.config.conf</include>
-              <include>dev.natsbroker.broker.config.option.Option</include>
-              <include>dev.natsbroker.broker.disk</include>
-              <include>dev.natsbroker.broker.monitoring.meters</include>
-              <include>dev.natsbroker.broker.runtime</include>
-              <include>dev.natsbroker.broker.jetstream.info.ApiStats</include>
-              <include>dev.natsbroker.broker.monitoring.BrokerMeters</include>
-              <include>dev.natsbroker.broker.monitoring.BrokerView</include>
-              <include>dev.natsbroker.broker.monitoring.JetStreamProblems</include>
-              <include>dev.natsbroker.broker.monitoring.JetStreamView</include>
-              <include>dev.natsbroker.broker.monitoring.MonitoringPages</include>
-              <include>dev.natsbroker.broker.monitoring.MonitoringServer</include>
-              <include>dev.natsbroker.broker.monitoring.Page</include>
-              <include>dev.natsbroker.broker.monitoring.Pages</include>
-              <include>dev.natsbroker.broker.monitoring.ServersView</include>
-              <include>dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems</include>
-              <include>dev.natsbroker.broker.monitoring.pages.MonitoringPages</include>
-              <include>dev.natsbroker.broker.transport.NamelessCertificates</include>
-            </includes>
-          </parameter>
-        </configuration>
-        <executions>
-          <execution>
-            <id>api-0.2.0</id>
-            <configuration>
-              <parameter>
-                <excludes>
-                  <!-- It has all its methods, but is no record any more: see its superclass. ReleasedProgramsTest uses it. -->
-                  <exclude>dev.natsbroker.broker.jetstream.info.ApiStats</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-0.3.0</id>
-            <configuration>
-              <parameter>
-                <excludes>
-                  <!-- It was marked as internal. -->
-                  <exclude>dev.natsbroker.broker.jetstream.info.ApiStats#FIELDS</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 </project>

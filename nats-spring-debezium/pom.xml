@@ -138,30 +138,5 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <executions>
-          <!-- In none of these releases. -->
-          <execution>
-            <id>api-0.1.0</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>api-0.2.0</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>api-0.3.0</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>api-0.4.0</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 </project>

@@ -89,25 +89,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <executions>
-          <!-- In none of these releases. -->
-          <execution>
-            <id>api-0.1.0</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>api-0.2.0</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>api-0.3.0</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>

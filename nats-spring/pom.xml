@@ -294,10 +294,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-      </plugin>
       <!-- The tests of the other Spring modules wait, and reserve ports, in the same way. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # the lists are for the scripts that include this
-# The external tier: the checks that start other programs or Spring applications. inputs.sh names the inputs of each.
+# The external tier: the checks that start other programs or Spring applications.
 
 # A suite is a part of the slow JUnit tests: those with a tag, or the others of some modules. The check full leaves out exactly these, so
 # a test with any other tag, or in any other module, runs there.
@@ -16,7 +16,7 @@ declare -A modules_of_suite=(
 suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
 external=(scripts site alerts manual "${suites[@]}" newest-jdk newest-postgres archives launcher manual-commands sample-script flink javascript-client status-page browser console chart image faults
-  crlf locale arm windows gradle rollback released-tests release)
+  crlf locale arm windows gradle rollback released-programs release)
 all=(quick analysis full "${external[@]}")
 
 # Prints JUnit's expression for the slow tests that have none of those tags.

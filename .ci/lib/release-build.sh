@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # check.sh sets cache and jdk17
-# The build of a release's commit, from which .ci/record-release takes what it records, and .ci/check-released-tests its tests. It stays in the cache.
+# The build of a release's commit, from which .ci/record-release takes what it records, and .ci/check-rollback the last release. It stays in the cache.
 
 # Sets released to a checkout of the commit $1.
 check_out_release() {

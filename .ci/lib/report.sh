@@ -42,7 +42,7 @@ print_times() {
   done
 }
 
-# Prints the report on the named checks, and returns 1 unless each has passed or was skipped.
+# Prints the report on the named checks, and returns 1 unless each has passed or was skipped. If strict is set, none may have skipped anything.
 report() {
   local name verdict=passed failed=()
   print_times "$@"
@@ -51,6 +51,7 @@ report() {
       FAILED) failed+=("$name") ;;
       'not run') echo "check $name: it did not run" >>"$results/skipped" && failed+=("$name") ;;
     esac
+    [[ -z ${strict:-} || ! -s $results/$name.skipped ]] || contains "$name" "${failed[@]}" || failed+=("$name")
     [[ ! -s $results/$name.skipped ]] || sed "s/^/check $name: /" "$results/$name.skipped" >>"$results/skipped"
   done
   if [[ -d $results/tests ]]; then

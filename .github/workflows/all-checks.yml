@@ -13,9 +13,7 @@ jobs:
   all:
     uses: ./.github/workflows/linux.yml
     with:
-      commands: |
-        .ci/run --all
-        .ci/run --is-releasable
+      commands: .ci/run --all --strict
 
   # Each run takes the next 100 seeds, from those that also vary the event loops and lanes.
   new-seeds:

@@ -32,11 +32,9 @@ jobs:
         with:
           node-version: 22
       - uses: mamba-org/setup-micromamba@v3
-      # Only a check that has passed here, and as a whole, is recorded again. So a caller can tell from .ci/passed whether one was skipped.
       - env:
           COMMANDS: ${{ inputs.commands }}
         run: |
           export HOME=/root LC_ALL=C.UTF-8
           chown -R root: .
-          : >.ci/passed
           bash -euc "$COMMANDS"

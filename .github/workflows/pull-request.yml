@@ -14,9 +14,7 @@ jobs:
   usual:
     uses: ./.github/workflows/linux.yml
     with:
-      commands: |
-        .ci/run
-        for check in quick analysis full scripts site alerts; do grep "^$check " .ci/passed; done
+      commands: .ci/run --strict
 
   list-suites:
     runs-on: ubuntu-24.04
@@ -39,9 +37,7 @@ jobs:
         suite: ${{ fromJSON(needs.list-suites.outputs.suites) }}
     uses: ./.github/workflows/linux.yml
     with:
-      commands: |
-        .ci/run ${{ matrix.suite }}
-        grep '^${{ matrix.suite }} ' .ci/passed
+      commands: .ci/run --strict ${{ matrix.suite }}
 
   quick:
     strategy:

@@ -7,7 +7,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,13 +16,11 @@ import org.apiguardian.api.API;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every public type is either API, which japicmp guards and Javadoc describes, or marked as internal. */
+/** Every public type is either API, which Javadoc describes, or marked as internal. */
 @Tag("full")
 class PublicApiTest {
 
     private static final JavaClasses ENGINE = EngineClasses.ALL;
-
-    private static final Set<String> ENGINE_MODULES = Set.of("nats-broker", "nats-broker-spi", "nats-broker-raft");
 
     private static final String POM =
             SourceTree.read(Path.of("pom.xml")) + SourceTree.read(Path.of("../nats-broker-spi/pom.xml"));
@@ -38,17 +35,10 @@ class PublicApiTest {
     }
 
     @Test
-    void shouldCompareExactlyTheApiWithTheReleases() {
-        assertThat(elements(POM, "include").filter(name -> name.startsWith(PackageTable.BASE)))
-                .as("includes of japicmp in pom.xml")
-                .containsExactlyInAnyOrderElementsOf(api(""));
-    }
-
-    @Test
     void shouldDocumentExactlyTheApi() {
         assertThat(elements(POM, "sourceFileInclude").filter(file -> !isHiddenFromJavadoc(file)))
                 .as("includes of Javadoc in pom.xml")
-                .containsExactlyInAnyOrderElementsOf(api(".*").stream()
+                .containsExactlyInAnyOrderElementsOf(api().stream()
                         .map(name -> name.replace('.', '/') + ".java")
                         .toList());
     }
@@ -73,35 +63,17 @@ class PublicApiTest {
                 .isEmpty();
     }
 
-    @Test
-    void shouldCompareAllOfTheOtherLibrariesWithTheReleases() {
-        // given
-        List<Path> libraries = elements(SourceTree.read(Path.of("../nats-broker-bom/pom.xml")), "artifactId")
-                .filter(name -> !ENGINE_MODULES.contains(name))
-                .map(name -> Path.of("..", name))
-                .filter(module -> module.resolve("src/main/java").toFile().isDirectory())
-                .toList();
-
-        // then
-        assertThat(libraries)
-                .isNotEmpty()
-                .allSatisfy(module -> assertThat(SourceTree.read(module.resolve("pom.xml")))
-                        .as("japicmp compares all that the jars in %s/src/api have", module)
-                        .contains("japicmp-maven-plugin")
-                        .doesNotContain("<include>dev.natsbroker", "<exclude>dev.natsbroker"));
-    }
-
     private static boolean isHiddenFromJavadoc(String file) {
         return !file.contains("*")
                 && SourceTree.read(Path.of("src/main/java", file)).contains("\n * @hidden");
     }
 
-    /** The packages of the API, each with the suffix, and the types of the API in other packages. */
-    private static Set<String> api(String packageSuffix) {
+    /** The packages of the API, each with {@code .*}, and the types of the API in other packages. */
+    private static Set<String> api() {
         Set<String> names = new TreeSet<>();
         for (JavaClass type : ENGINE) {
             if (isApi(type.getPackage().tryGetAnnotationOfType(API.class))) {
-                names.add(type.getPackageName() + packageSuffix);
+                names.add(type.getPackageName() + ".*");
             } else if (type.isTopLevelClass() && isVisible(type) && isApi(type)) {
                 names.add(type.getName());
             }

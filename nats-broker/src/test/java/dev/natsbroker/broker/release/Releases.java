@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.release;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor.Version;
@@ -9,19 +11,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The releases of the module under test: those with a jar in its {@code src/api}. */
+/** The releases whose stores are recorded. {@link RecordedReleasesTest} sees to it that none is missing. */
 final class Releases {
+    private static final Path STORES = Path.of("src/test/resources/dev/natsbroker/broker/release");
+
     private Releases() {}
 
-    /** The oldest first. */
+    /** The oldest first, and never none. */
     static List<String> since(String first) {
-        try (Stream<Path> jars = Files.list(Path.of("src/api"))) {
-            return jars.map(jar -> jar.getFileName().toString())
-                    .filter(name -> name.endsWith(".jar"))
-                    .map(name -> name.substring(name.lastIndexOf('-') + 1, name.lastIndexOf('.')))
+        try (Stream<Path> folders = Files.list(STORES)) {
+            List<String> releases = folders.map(folder -> folder.getFileName().toString())
+                    .filter(name -> name.matches("[\\d.]+"))
                     .filter(release -> Version.parse(release).compareTo(Version.parse(first)) >= 0)
                     .sorted(Comparator.comparing(Version::parse))
                     .toList();
+            assertThat(releases).as("releases since %s in %s", first, STORES).isNotEmpty();
+            return releases;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

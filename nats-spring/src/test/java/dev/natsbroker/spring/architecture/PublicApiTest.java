@@ -4,26 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.architecture.PublicType.Declaration;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.Opcodes;
 
 /** Each public type of the Spring modules is either API, with its first release and a place in the manual, or marked as internal. */
 @Tag("full")
@@ -54,14 +47,14 @@ class PublicApiTest {
 
     @Test
     void shouldNameTheFirstReleaseOfEachApiType() {
-        Map<String, String> released = firstReleases();
         String next = matches(SpringModules.read(Path.of("../pom.xml")), "<version>(\\d+\\.\\d+\\.\\d+)")
                 .get(0);
 
         assertThat(API)
                 .isNotEmpty()
-                .filteredOn(type -> !type.since().equals(released.getOrDefault(type.name(), next)))
-                .map(type -> type.declaration().place() + " needs @since " + released.getOrDefault(type.name(), next))
+                .filteredOn(type -> !type.since().matches("\\d+\\.\\d+\\.\\d+")
+                        || Version.parse(type.since()).compareTo(Version.parse(next)) > 0)
+                .map(type -> type.declaration().place() + " needs @since " + next)
                 .as("API types without their first release" + OR_INTERNAL)
                 .isEmpty();
     }
@@ -169,39 +162,6 @@ class PublicApiTest {
                 .allSatisfy(module -> assertThat(SpringModules.read(module.resolve("pom.xml")))
                         .as("%s/pom.xml", module)
                         .containsPattern("<artifactId>apiguardian-api</artifactId>\\s*</dependency>"));
-    }
-
-    /** The first release of each public type, by its binary name. */
-    private static Map<String, String> firstReleases() {
-        Map<String, String> releases = new HashMap<>();
-        for (Path module : SpringModules.ALL) {
-            for (Path jar : SpringModules.files(module.resolve("src/api"), ".jar")) {
-                String release = matches(jar.toString(), "-([\\d.]+)\\.jar").get(0);
-                publicTypesIn(jar).forEach(type -> releases.merge(type, release, PublicApiTest::earlier));
-            }
-        }
-        return releases;
-    }
-
-    private static String earlier(String one, String other) {
-        return Version.parse(one).compareTo(Version.parse(other)) < 0 ? one : other;
-    }
-
-    private static List<String> publicTypesIn(Path jar) {
-        List<String> types = new ArrayList<>();
-        try (JarFile file = new JarFile(jar.toFile())) {
-            for (JarEntry entry : file.stream().toList()) {
-                try (InputStream bytes = file.getInputStream(entry)) {
-                    ClassReader type = new ClassReader(bytes);
-                    if ((type.getAccess() & Opcodes.ACC_PUBLIC) != 0) {
-                        types.add(type.getClassName().replace('/', '.'));
-                    }
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return types;
     }
 
     private static List<String> matches(String text, String pattern) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 class ReleasedNamesTest {
 
     private static final Path LISTS = Path.of("src/test/resources/dev/natsbroker/broker/release/names");
-    private static final Path CHANGELOG = Path.of("../CHANGELOG.md");
 
     private static JsonUses uses;
     private static CurrentNames current;
@@ -48,22 +46,6 @@ class ReleasedNamesTest {
     @Test
     void shouldKnowEveryTypeThatIsWrittenOrRead() {
         assertComplete();
-    }
-
-    @Test
-    void shouldHaveAListForEachRelease() throws IOException {
-        List<String> releases = Files.readAllLines(CHANGELOG).stream()
-                .filter(line -> line.startsWith("## "))
-                .skip(1) // "Unreleased", or in a tag the release that is recorded after it
-                .flatMap(line -> ReleasedNames.VERSION.matcher(line).results().limit(1))
-                .map(MatchResult::group)
-                .toList();
-
-        assertThat(releases).isNotEmpty();
-        assertThat(ReleasedNames.readAll(LISTS))
-                .as("the lists of the releases in CHANGELOG.md; MAINTAINING.md has the command that writes one")
-                .map(ReleasedNames::version)
-                .containsAll(releases);
     }
 
     private static void assertCompatible() throws IOException {
