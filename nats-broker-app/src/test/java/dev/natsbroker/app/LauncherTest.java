@@ -64,7 +64,9 @@ class LauncherTest {
                 Files.readString(Path.of("../nats-server"))
                         .replaceAll("/proc/meminfo|/proc/self|/sys/fs|/sys/devices", "machine$0")
                         .replaceAll("(?<= )(/usr/lib/jvm|/usr/bin/java|/opt/|/Library/)", root + "$0"));
-        Files.createFile(root.resolve("pom.xml"));
+        Files.copy(
+                Path.of("build.sh"),
+                Files.createDirectory(root.resolve("nats-broker-app")).resolve("build.sh"));
         script("jdk/bin/java", JAVA);
         script("jdk/bin/javac", "");
         script("jdk/bin/mvn", MAKE_JAR);
