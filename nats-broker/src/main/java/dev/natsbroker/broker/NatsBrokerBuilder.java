@@ -129,16 +129,6 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * Sets an interceptor that was written for version 0.1.0.
-     *
-     * @deprecated use {@code NatsFaults} of {@code nats-broker-test}
-     */
-    @Deprecated(since = "0.3.0")
-    public NatsBrokerBuilder intercept(dev.natsbroker.broker.jetstream.meta.JetStreamInterceptor jetStream) {
-        return intercept((JetStreamInterceptor) jetStream);
-    }
-
-    /**
      * Runs the startup checks, including certificates and keys, without opening a port or the store.
      *
      * @throws BrokerStartException if a broker could not start with the options; the message says why

@@ -2,11 +2,7 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,35 +96,6 @@ public record LeafNodeOptions(
     /** Whether a leaf node listener or any remote is configured. */
     public boolean enabled() {
         return port != 0 || !remotes.isEmpty();
-    }
-
-    /**
-     * Returns the server's options with the TLS of this listener and its users, if any are configured.
-     *
-     * @deprecated the broker derives the rules of each port itself; these options do not determine which connections are accepted
-     */
-    @Deprecated(since = "0.3.0")
-    public BrokerOptions applyTo(BrokerOptions server) {
-        BrokerOptionsBuilder applied = server.toBuilder().tls(tls).allowNonTls(false);
-        if (users.isEmpty()) {
-            return applied.build();
-        }
-        Map<String, AccountOptions> accounts = new LinkedHashMap<>();
-        server.accounts().forEach((name, account) -> accounts.put(name, account.withUsers(usersOf(name))));
-        return applied.accounts(accounts)
-                .authorization(before -> AuthorizationOptions.builder().users(usersOf(null)))
-                .build();
-    }
-
-    private List<UserOptions> usersOf(@Nullable String account) {
-        List<UserOptions> found = new ArrayList<>();
-        for (LeafUser user : users) {
-            String own = BrokerOptions.GLOBAL_ACCOUNT.equals(user.account()) ? null : user.account();
-            if (Objects.equals(own, account)) {
-                found.add(user.user());
-            }
-        }
-        return found;
     }
 
     /** Returns a builder initialized with these options. */

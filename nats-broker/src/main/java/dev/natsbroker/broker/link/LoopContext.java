@@ -21,8 +21,7 @@ import java.util.random.RandomGenerator;
  * The state that the connections of one event loop share: router, read buffer, pools, timers, counters. Everything here is owned by that
  * loop's thread.
  */
-@SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
-public final class LoopContext extends dev.natsbroker.broker.connection.LoopContext implements LaneHost {
+public final class LoopContext implements LaneHost {
     /** Bytes that are decoded at a time, and the usual {@linkplain ReadSize size of a read}. */
     public static final int READ_SIZE = 128 << 10;
 
@@ -192,19 +191,16 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     }
 
     /** The Netty event loop. */
-    @Override
     public EventLoop eventLoop() {
         return eventLoop;
     }
 
     /** The loop's index, from 0. */
-    @Override
     public int index() {
         return router.batch().index();
     }
 
     /** The loop's traffic counters. */
-    @Override
     public LoopCounters counters() {
         return counters;
     }

@@ -4,8 +4,7 @@ package dev.natsbroker.broker.link;
  * Traffic counted by one event loop. Written by that loop only, without synchronization; readers may see slightly stale values (a 64-bit JVM
  * reads and writes a {@code long} atomically).
  */
-@SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
-public final class LoopCounters extends dev.natsbroker.broker.connection.LoopCounters {
+public final class LoopCounters {
     private long inMessages;
     private long inBytes;
     long outMessages;
@@ -18,25 +17,21 @@ public final class LoopCounters extends dev.natsbroker.broker.connection.LoopCou
     }
 
     /** Messages received from clients. */
-    @Override
     public long inMessages() {
         return inMessages;
     }
 
     /** Headers and payload received from clients, in bytes. */
-    @Override
     public long inBytes() {
         return inBytes;
     }
 
     /** Messages delivered to clients. */
-    @Override
     public long outMessages() {
         return outMessages;
     }
 
     /** Headers and payload delivered to clients, in bytes. */
-    @Override
     public long outBytes() {
         return outBytes;
     }

@@ -9,23 +9,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The read-only view of JetStream, for monitoring. Thread-safe. */
 @API(status = API.Status.STABLE)
-@SuppressWarnings("deprecation")
-public interface JetStreamView extends FirstJetStreamView {
+public interface JetStreamView {
     /**
      * The JetStream engine.
      *
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
-    @Override
     JetStream engine();
 
     /** Requests to the API since the start. */
-    @Override
     ApiStats api();
 
     /** Requests of one account since the start; its level is 0, as nats-server shows it. */
-    @Override
     ApiStats api(String account);
 
     /**

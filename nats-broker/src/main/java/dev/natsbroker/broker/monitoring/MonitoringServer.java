@@ -99,17 +99,6 @@ public final class MonitoringServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Serves the standard pages.
-     *
-     * @deprecated use {@link #start(BrokerView, ServerLog, Pages.Factory)} with the constructor of {@link
-     *     dev.natsbroker.broker.monitoring.pages.MonitoringPages}
-     */
-    @Deprecated(since = "0.3.0")
-    public static MonitoringServer start(BrokerView view, ServerLog log) {
-        return start(view, log, MonitoringPages::standard);
-    }
-
     private static HttpServer http(String host, int port) {
         return HttpServer.create()
                 .bindAddress(() -> new InetSocketAddress(host, port))

@@ -26,15 +26,7 @@ class PackageDependenciesTest {
 
     private static final int CLASS_CYCLE_MAX = 12;
 
-    /** A deprecated type keeps a released name, and so lies in a package that it no longer belongs to. */
-    private static final DescribedPredicate<JavaClass> BRIDGE = describe(
-            "are deprecated",
-            type -> type.isAnnotatedWith(Deprecated.class)
-                    || type.getEnclosingClass()
-                            .filter(outer -> outer.isAnnotatedWith(Deprecated.class))
-                            .isPresent());
-
-    static final JavaClasses ENGINE = EngineClasses.ALL.that(BRIDGE.negate());
+    static final JavaClasses ENGINE = EngineClasses.ALL;
 
     @Test
     void shouldFindEveryPackageInTheTable() {
@@ -73,7 +65,7 @@ class PackageDependenciesTest {
 
     private static void collectIfForbidden(Dependency dependency, Set<String> violations) {
         String usedPackage = dependency.getTargetClass().getBaseComponentType().getPackageName();
-        if (!isOfTheEngine(usedPackage) || BRIDGE.test(dependency.getTargetClass())) {
+        if (!isOfTheEngine(usedPackage)) {
             return;
         }
         String user = PackageTable.nameOf(dependency.getOriginClass().getPackageName());
@@ -93,7 +85,6 @@ class PackageDependenciesTest {
         slices().matching(PackageTable.BASE + ".(**)")
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(DescribedPredicate.alwaysTrue(), BRIDGE)
                 .ignoreDependency(ConfigLoader.class, OptionsReader.class)
                 .allowEmptyShould(true)
                 .check(ENGINE);
@@ -222,8 +213,7 @@ class PackageDependenciesTest {
                 entry("ConnectReader", "it streams through the CONNECT of each client"),
                 entry("MigrationStep", "the migrating client writes it with Jackson"),
                 entry("MigrationTarget", "its errors are those of Jackson"),
-                entry("SubjectLimitRules", "its syntax errors are those of Jackson"),
-                entry("ApiStats", "it is API, and applications write it with their Jackson"));
+                entry("SubjectLimitRules", "its syntax errors are those of Jackson"));
         noClasses()
                 .that(resideOutside("json"))
                 .and(describe(

@@ -228,20 +228,6 @@ public abstract class ResumingWatch implements AutoCloseable {
         return mine;
     }
 
-    /**
-     * Returns the start sequence, or {@link #FROM_THE_START}. The sequences of a recreated bucket restart at 1.
-     *
-     * @param last the last sequence of the bucket's stream
-     * @deprecated a sequence does not identify a bucket that was created again; use {@link #consume}
-     */
-    @Deprecated
-    protected final long firstSequence(long last) {
-        if (last < position.next() - 1) {
-            position.rewindTo(1);
-        }
-        return startIn(last);
-    }
-
     /** Records that the generation has subscribed; {@code end} unsubscribes it and may interrupt its callback thread. */
     protected final void begun(Runnable end) {
         subscription.set(end);

@@ -51,8 +51,7 @@ import org.jspecify.annotations.Nullable;
  * stops them, {@link #stop} writes everything and terminates the lanes. Thread-safe; {@link #enable} and {@link #disable} are called on the
  * control lane.
  */
-@SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
-public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStream {
+public final class JetStream {
     /** The reserve must hold the streams' unwritten data, in whole pages, plus what a checkpoint writes. */
     private static final int RESERVE_PARTS = 4;
 
@@ -407,7 +406,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /** The current options. */
-    @Override
     public JetStreamOptions options() {
         return options;
     }
@@ -423,7 +421,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /** Accounts that have stored streams but are not enabled. */
-    @Override
     public Collection<String> waitingAccounts() {
         Set<String> names = new HashSet<>(activation.waitingAccounts());
         stores.stopped().stream()
@@ -434,13 +431,11 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /** Whether the journal of a lane has failed, so that its file streams reject every change. */
-    @Override
     public boolean hasFailed() {
         return lanes.stream().anyMatch(lane -> lane.local().failure() != null);
     }
 
     /** The failures of the lanes' journals; empty if there are none. */
-    @Override
     public List<String> failures() {
         return lanes.stream()
                 .map(lane -> lane.local().failure())
@@ -450,7 +445,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /** The number of lanes. */
-    @Override
     public int laneCount() {
         return lanes.size();
     }
