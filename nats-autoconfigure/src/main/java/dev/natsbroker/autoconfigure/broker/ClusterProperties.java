@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
@@ -35,53 +34,6 @@ public record ClusterProperties(
         @DefaultValue("0") int connectRetries,
         @DefaultValue("default") WriteTimeoutPolicy writeTimeout,
         @NestedConfigurationProperty @Nullable CompressionProperties compression) {
-
-    /** The constructor that Spring Boot binds. */
-    @ConstructorBinding
-    public ClusterProperties {}
-
-    /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
-    @Deprecated(since = "0.3.0")
-    public ClusterProperties(
-            @Nullable String name,
-            String host,
-            int port,
-            @Nullable String advertise,
-            boolean noAdvertise,
-            List<String> routes,
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable Duration authTimeout,
-            NatsBrokerProperties.@Nullable Tls tls,
-            Permissions permissions,
-            int poolSize,
-            List<String> accounts,
-            boolean connectBackoff,
-            @Nullable Duration pingInterval,
-            int pingMax,
-            @Nullable Duration writeDeadline) {
-        this(
-                name,
-                host,
-                port,
-                advertise,
-                noAdvertise,
-                routes,
-                user,
-                password,
-                authTimeout,
-                tls,
-                permissions,
-                poolSize,
-                accounts,
-                connectBackoff,
-                pingInterval,
-                pingMax,
-                writeDeadline,
-                0,
-                WriteTimeoutPolicy.DEFAULT,
-                null);
-    }
 
     /**
      * Subjects allowed on routes.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -25,39 +24,6 @@ public record GatewayProperties(
         @DefaultValue("false") boolean connectBackoff,
         @DefaultValue List<Remote> gateways,
         @Nullable Duration writeDeadline) {
-
-    /** The constructor that Spring Boot binds. */
-    @ConstructorBinding
-    public GatewayProperties {}
-
-    /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
-    @Deprecated(since = "0.3.0")
-    public GatewayProperties(
-            @Nullable String name,
-            String host,
-            int port,
-            @Nullable String advertise,
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable Duration authTimeout,
-            NatsBrokerProperties.@Nullable Tls tls,
-            boolean rejectUnknownCluster,
-            boolean connectBackoff,
-            List<Remote> gateways) {
-        this(
-                name,
-                host,
-                port,
-                advertise,
-                user,
-                password,
-                authTimeout,
-                tls,
-                rejectUnknownCluster,
-                connectBackoff,
-                gateways,
-                null);
-    }
 
     /**
      * Remote cluster.

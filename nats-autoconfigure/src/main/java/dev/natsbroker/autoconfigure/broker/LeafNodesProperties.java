@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -30,42 +29,6 @@ public record LeafNodesProperties(
         @Nullable Duration writeDeadline,
         @NestedConfigurationProperty @Nullable CompressionProperties compression) {
 
-    /** The constructor that Spring Boot binds. */
-    @ConstructorBinding
-    public LeafNodesProperties {}
-
-    /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
-    @Deprecated(since = "0.3.0")
-    public LeafNodesProperties(
-            String host,
-            int port,
-            @Nullable String advertise,
-            boolean noAdvertise,
-            List<User> users,
-            @Nullable Duration authTimeout,
-            NatsBrokerProperties.@Nullable Tls tls,
-            boolean isolateLeafnodeInterest,
-            Duration reconnect,
-            @Nullable String minVersion,
-            List<Remote> remotes) {
-        this(
-                host,
-                port,
-                advertise,
-                noAdvertise,
-                users,
-                authTimeout,
-                tls,
-                isolateLeafnodeInterest,
-                reconnect,
-                minVersion,
-                remotes,
-                null,
-                null,
-                null,
-                null);
-    }
-
     /**
      * Leaf node user. Its string form omits the password.
      *
@@ -85,21 +48,6 @@ public record LeafNodesProperties(
             NatsBrokerProperties.@Nullable Permissions permissions,
             @DefaultValue("false") boolean proxyRequired,
             @Nullable UserLimitsProperties limits) {
-
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public User {}
-
-        /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
-        @Deprecated(since = "0.3.0")
-        public User(
-                @Nullable String user,
-                @Nullable String password,
-                @Nullable String nkey,
-                @Nullable String account,
-                NatsBrokerProperties.@Nullable Permissions permissions) {
-            this(user, password, nkey, account, permissions, false, null);
-        }
 
         @Override
         public String toString() {
@@ -146,45 +94,6 @@ public record LeafNodesProperties(
             @Nullable Duration firstInfoTimeout,
             @Nullable CompressionProperties compression,
             @Nullable Proxy proxy) {
-
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public Remote {}
-
-        /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
-        @Deprecated(since = "0.3.0")
-        public Remote(
-                List<String> urls,
-                @Nullable String account,
-                @Nullable Path credentials,
-                @Nullable String nkey,
-                NatsBrokerProperties.@Nullable Tls tls,
-                boolean hub,
-                List<String> denyImports,
-                List<String> denyExports,
-                boolean noRandomize,
-                boolean isolateLeafnodeInterest,
-                boolean requestIsolation,
-                boolean ignoreDiscoveredServers) {
-            this(
-                    urls,
-                    account,
-                    credentials,
-                    nkey,
-                    tls,
-                    hub,
-                    denyImports,
-                    denyExports,
-                    noRandomize,
-                    isolateLeafnodeInterest,
-                    requestIsolation,
-                    ignoreDiscoveredServers,
-                    false,
-                    null,
-                    null,
-                    null,
-                    null);
-        }
 
         @Override
         public String toString() {

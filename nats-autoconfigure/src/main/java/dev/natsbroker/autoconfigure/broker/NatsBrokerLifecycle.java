@@ -34,11 +34,6 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     /** Whether the broker was started for a connection during bean creation, when event listeners may not exist yet. */
     private volatile boolean early;
 
-    /** Creates a lifecycle for a broker with these options, which publishes started and stopped events. */
-    public NatsBrokerLifecycle(BrokerOptions options, ApplicationEventPublisher events) {
-        this(options, Disk.system(), events);
-    }
-
     NatsBrokerLifecycle(BrokerOptions options, Disk disk, ApplicationEventPublisher events) {
         this.options = options;
         this.disk = disk;

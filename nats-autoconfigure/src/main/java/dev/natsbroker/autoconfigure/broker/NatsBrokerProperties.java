@@ -11,7 +11,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.util.unit.DataSize;
@@ -83,107 +82,6 @@ public record NatsBrokerProperties(
     /** Prefix of the property names. */
     public static final String PREFIX = "nats.broker";
 
-    /** The constructor that Spring Boot binds. */
-    @ConstructorBinding
-    public NatsBrokerProperties {}
-
-    /** @deprecated takes only the properties of version 0.1.0; bind them instead, for example with {@link NatsBrokerOptionsMapper#bind} */
-    @Deprecated(since = "0.3.0")
-    public NatsBrokerProperties(
-            boolean enabled,
-            boolean embedded,
-            @Nullable Path configFile,
-            String host,
-            int port,
-            boolean proxyProtocol,
-            @Nullable String serverName,
-            @Nullable String clientAdvertise,
-            List<String> serverTags,
-            Map<String, String> serverMetadata,
-            Map<String, Boolean> featureFlags,
-            int maxConnections,
-            DataSize maxControlLine,
-            DataSize maxPayload,
-            DataSize maxPending,
-            int maxSubscriptions,
-            int maxSubTokens,
-            int maxClosedClients,
-            boolean noHeaderSupport,
-            boolean noFastProducerStall,
-            boolean disableSublistCache,
-            Ping ping,
-            Duration writeDeadline,
-            WriteTimeoutPolicy writeTimeout,
-            LameDuck lameDuck,
-            Log log,
-            @Nullable String httpHost,
-            int httpPort,
-            int httpsPort,
-            String httpBasePath,
-            Metrics metrics,
-            @Nullable Path pidFile,
-            @Nullable Path portsFileDir,
-            Authorization authorization,
-            @Nullable String noAuthUser,
-            Map<String, Account> accounts,
-            List<Mapping> mappings,
-            @Nullable String systemAccount,
-            boolean noSystemAccount,
-            @Nullable Tls tls,
-            boolean allowNonTls,
-            JetStream jetstream,
-            Engine engine) {
-        this(
-                enabled,
-                embedded ? EmbeddedMode.TRUE : EmbeddedMode.FALSE,
-                configFile,
-                host,
-                port,
-                proxyProtocol,
-                serverName,
-                clientAdvertise,
-                serverTags,
-                serverMetadata,
-                featureFlags,
-                maxConnections,
-                maxControlLine,
-                maxPayload,
-                maxPending,
-                maxSubscriptions,
-                maxSubTokens,
-                maxClosedClients,
-                noHeaderSupport,
-                noFastProducerStall,
-                disableSublistCache,
-                ping,
-                writeDeadline,
-                writeTimeout,
-                lameDuck,
-                log,
-                httpHost,
-                httpPort,
-                httpsPort,
-                httpBasePath,
-                true,
-                metrics,
-                pidFile,
-                portsFileDir,
-                authorization,
-                noAuthUser,
-                accounts,
-                mappings,
-                systemAccount,
-                noSystemAccount,
-                tls,
-                allowNonTls,
-                jetstream,
-                engine,
-                Defaults.of(WebSocketProperties.class),
-                Defaults.of(ClusterProperties.class),
-                Defaults.of(LeafNodesProperties.class),
-                Defaults.of(GatewayProperties.class));
-    }
-
     /** Whether an embedded broker runs when no servers are configured. */
     public boolean embedded() {
         return embeddedMode != EmbeddedMode.FALSE;
@@ -249,20 +147,6 @@ public record NatsBrokerProperties(
             @DefaultValue("false") boolean proxyRequired,
             @Nullable UserLimitsProperties limits) {
 
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public User {}
-
-        /** Creates a user that needs no proxy and has no rate limits. */
-        public User(
-                @Nullable String user,
-                @Nullable String password,
-                @Nullable String nkey,
-                @Nullable Permissions permissions,
-                Set<ConnectionType> allowedConnectionTypes) {
-            this(user, password, nkey, permissions, allowedConnectionTypes, false, null);
-        }
-
         @Override
         public String toString() {
             return "User[" + (user == null ? nkey : user) + "]";
@@ -323,36 +207,7 @@ public record NatsBrokerProperties(
             @NestedConfigurationProperty @DefaultValue List<SharingProperties.Import> imports,
             @NestedConfigurationProperty @Nullable MessageTraceProperties msgTrace,
             @Nullable String nkey,
-            @DefaultValue List<String> verifiedSender) {
-
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public Account {}
-
-        /** Creates an account that verifies no senders. */
-        public Account(
-                List<User> users,
-                @Nullable Permissions defaultPermissions,
-                AccountLimits limits,
-                List<Mapping> mappings,
-                @Nullable AccountJetStream jetstream,
-                List<SharingProperties.Export> exports,
-                List<SharingProperties.Import> imports,
-                @Nullable MessageTraceProperties msgTrace) {
-            this(users, defaultPermissions, limits, mappings, jetstream, exports, imports, msgTrace, null, List.of());
-        }
-
-        /** @deprecated creates an account as in version 0.1.0, without exports or imports; use the canonical constructor */
-        @Deprecated(since = "0.3.0")
-        public Account(
-                List<User> users,
-                @Nullable Permissions defaultPermissions,
-                AccountLimits limits,
-                List<Mapping> mappings,
-                @Nullable AccountJetStream jetstream) {
-            this(users, defaultPermissions, limits, mappings, jetstream, List.of(), List.of(), null);
-        }
-    }
+            @DefaultValue List<String> verifiedSender) {}
 
     /**
      * Connection limits of an account.
@@ -370,31 +225,12 @@ public record NatsBrokerProperties(
             @Nullable DataSize maxPayload,
             @DefaultValue("-1") int maxLeafnodes,
             @DefaultValue("-1") long msgsPerSecond,
-            @Nullable DataSize bytesPerSecond) {
-
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public AccountLimits {}
-
-        /** Creates limits of client connections alone. */
-        public AccountLimits(int maxConnections, int maxSubscriptions, @Nullable DataSize maxPayload) {
-            this(maxConnections, maxSubscriptions, maxPayload, -1, -1, null);
-        }
-    }
+            @Nullable DataSize bytesPerSecond) {}
 
     /** Meters of the broker. */
     public record Metrics(
             @DefaultValue JetStreamMetrics jetstream,
-            @DefaultValue @NestedConfigurationProperty ExporterMetricsProperties exporter) {
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public Metrics {}
-
-        /** Creates settings without the prometheus-nats-exporter meters. */
-        public Metrics(JetStreamMetrics jetstream) {
-            this(jetstream, Defaults.of(ExporterMetricsProperties.class));
-        }
-    }
+            @DefaultValue @NestedConfigurationProperty ExporterMetricsProperties exporter) {}
 
     /** Meters of JetStream. */
     public record JetStreamMetrics(

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
@@ -24,6 +25,7 @@ import org.springframework.boot.context.properties.bind.UnboundConfigurationProp
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
@@ -76,7 +78,10 @@ final class ValueForms extends AbstractBindHandler {
         @Override
         public @Nullable Object convert(@Nullable Object value, TypeDescriptor from, TypeDescriptor to) {
             Boolean allowed = DefaultConversionService.getSharedInstance().convert(value, Boolean.class);
-            return Boolean.TRUE.equals(allowed) ? Defaults.of(NatsBrokerProperties.AllowResponses.class) : null;
+            return Boolean.TRUE.equals(allowed)
+                    ? new Binder(new MapConfigurationPropertySource())
+                            .bindOrCreate(NatsBrokerProperties.PREFIX, NatsBrokerProperties.AllowResponses.class)
+                    : null;
         }
     }
 

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -39,12 +38,6 @@ import org.springframework.context.annotation.Configuration;
 public final class NatsHealthContributorAutoConfiguration
         extends CompositeHealthContributorConfiguration<NatsHealthIndicator, NatsConnectionFactory> {
 
-    /** Creates a configuration whose indicators leave out the listeners. */
-    public NatsHealthContributorAutoConfiguration() {
-        super(NatsHealthIndicator::new);
-    }
-
-    @Autowired
     NatsHealthContributorAutoConfiguration(
             ObjectProvider<NatsListenerEndpointRegistry> registries,
             ObjectProvider<ApplicationPermissions> permissions) {

@@ -20,6 +20,7 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.ListenOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.StoreCipher;
 import dev.natsbroker.broker.config.SubjectRules;
@@ -89,7 +90,8 @@ class NatsBrokerOptionsMapperTest {
                 "server-metadata.owner=ops",
                 "feature-flags.fast=true");
 
-        assertThat(options.listen()).isEqualTo(new ListenOptions("127.0.0.1", ListenOptions.RANDOM_PORT, true));
+        assertThat(options.listen())
+                .isEqualTo(new ListenOptions("127.0.0.1", ListenOptions.RANDOM_PORT, true, List.of()));
         assertThat(options.identity().serverName()).isEqualTo("one");
         assertThat(options.identity().clientAdvertise()).isEqualTo("nats.example:4222");
         assertThat(options.identity().tags()).containsExactly("eu", "east");
@@ -403,7 +405,9 @@ class NatsBrokerOptionsMapperTest {
                                     "secret",
                                     null,
                                     permissions,
-                                    Set.of(ConnectionType.STANDARD, ConnectionType.WEBSOCKET)),
+                                    Set.of(ConnectionType.STANDARD, ConnectionType.WEBSOCKET),
+                                    false,
+                                    PublishRate.NONE),
                             UserOptions.ofNkey("UABC"));
             assertThat(options.authorization().defaultPermissions())
                     .isEqualTo(new PermissionOptions(SubjectRules.deny("d"), SubjectRules.allowAll(), null));
@@ -428,7 +432,7 @@ class NatsBrokerOptionsMapperTest {
                     "system-account=MONITOR");
 
             AccountOptions orders = AccountOptions.of("ORDERS", UserOptions.of("bob", "pw"))
-                    .withLimits(new AccountLimits(9, -1, 1024, -1))
+                    .withLimits(new AccountLimits(9, -1, 1024, -1, PublishRate.NONE))
                     .withMappings(List.of(MappingOptions.of("a.*", "b.$1")));
             assertThat(options.accounts()).containsOnlyKeys("ORDERS", "MONITOR").containsEntry("ORDERS", orders);
             assertThat(options.mappings())
@@ -455,7 +459,8 @@ class NatsBrokerOptionsMapperTest {
 
         @Test
         void shouldKeepSecretsOutOfTexts() {
-            NatsBrokerProperties.User user = new NatsBrokerProperties.User("alice", "s3cret", null, null, Set.of());
+            NatsBrokerProperties.User user =
+                    new NatsBrokerProperties.User("alice", "s3cret", null, null, Set.of(), false, null);
             NatsBrokerProperties.Authorization authorization =
                     new NatsBrokerProperties.Authorization("bob", "s3cret", "s3cret", null, List.of(user), null);
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.UserOptions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,9 @@ record ConfiguredUser(String name, UserIdentity identity, Password password, Set
     /** The single user, or the holder of the token, of the default account. */
     static ConfiguredUser withSecret(String name, @Nullable String secret, boolean proxyRequired) {
         return of(
-                new UserOptions(name, secret, null, null, Set.of(), proxyRequired), BrokerOptions.GLOBAL_ACCOUNT, null);
+                new UserOptions(name, secret, null, null, Set.of(), proxyRequired, PublishRate.NONE),
+                BrokerOptions.GLOBAL_ACCOUNT,
+                null);
     }
 
     private static Permissions permissions(PermissionOptions granted, UserOptions user) {

@@ -16,12 +16,8 @@ public record AccountLimits(
     public static final int UNLIMITED = -1;
 
     /** No limits. */
-    public static final AccountLimits NONE = new AccountLimits(UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED);
-
-    /** Creates limits without a rate limit. */
-    public AccountLimits(int maxConnections, int maxSubscriptions, int maxPayload, int maxLeafNodes) {
-        this(maxConnections, maxSubscriptions, maxPayload, maxLeafNodes, PublishRate.NONE);
-    }
+    public static final AccountLimits NONE =
+            new AccountLimits(UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED, PublishRate.NONE);
 
     /** Returns a copy with the given rate limit. */
     public AccountLimits withRate(PublishRate newRate) {

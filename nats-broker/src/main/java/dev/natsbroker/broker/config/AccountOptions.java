@@ -48,47 +48,10 @@ public record AccountOptions(
         }
     }
 
-    /** Creates an account that verifies no senders. */
-    public AccountOptions(
-            String name,
-            List<UserOptions> users,
-            AccountLimits limits,
-            List<MappingOptions> mappings,
-            @Nullable PermissionOptions defaultPermissions,
-            @Nullable JetStreamAccountOptions jetStream,
-            List<ExportOptions> exports,
-            List<ImportOptions> imports,
-            @Nullable TraceOptions tracing) {
-        this(name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, tracing, List.of());
-    }
-
-    /** Creates an account that traces only messages that specify a trace destination. */
-    public AccountOptions(
-            String name,
-            List<UserOptions> users,
-            AccountLimits limits,
-            List<MappingOptions> mappings,
-            @Nullable PermissionOptions defaultPermissions,
-            @Nullable JetStreamAccountOptions jetStream,
-            List<ExportOptions> exports,
-            List<ImportOptions> imports) {
-        this(name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, null);
-    }
-
-    /** Creates an account without exports and imports. */
-    public AccountOptions(
-            String name,
-            List<UserOptions> users,
-            AccountLimits limits,
-            List<MappingOptions> mappings,
-            @Nullable PermissionOptions defaultPermissions,
-            @Nullable JetStreamAccountOptions jetStream) {
-        this(name, users, limits, mappings, defaultPermissions, jetStream, List.of(), List.of());
-    }
-
     /** Creates an account that has only users. */
     public static AccountOptions of(String name, UserOptions... users) {
-        return new AccountOptions(name, List.of(users), AccountLimits.NONE, List.of(), null, null);
+        return new AccountOptions(
+                name, List.of(users), AccountLimits.NONE, List.of(), null, null, List.of(), List.of(), null, List.of());
     }
 
     /** Returns a copy with the given users. */

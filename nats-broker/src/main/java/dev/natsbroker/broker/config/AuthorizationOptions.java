@@ -38,44 +38,6 @@ public record AuthorizationOptions(
         users = List.copyOf(users);
     }
 
-    /** Creates options that require authentication only if credentials are configured. */
-    public AuthorizationOptions(
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable String token,
-            @Nullable Duration timeout,
-            List<UserOptions> users,
-            @Nullable PermissionOptions defaultPermissions,
-            @Nullable String noAuthUser,
-            OperatorOptions operator,
-            @Nullable CalloutOptions callout,
-            boolean proxyRequired) {
-        this(
-                user,
-                password,
-                token,
-                timeout,
-                users,
-                defaultPermissions,
-                noAuthUser,
-                operator,
-                callout,
-                proxyRequired,
-                false);
-    }
-
-    /** Creates options without operator mode and without auth callout. */
-    public AuthorizationOptions(
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable String token,
-            @Nullable Duration timeout,
-            List<UserOptions> users,
-            @Nullable PermissionOptions defaultPermissions,
-            @Nullable String noAuthUser) {
-        this(user, password, token, timeout, users, defaultPermissions, noAuthUser, OperatorOptions.NONE, null, false);
-    }
-
     /** Returns the default options. */
     public static AuthorizationOptions defaults() {
         return new Builder(new OptionValues()).build();

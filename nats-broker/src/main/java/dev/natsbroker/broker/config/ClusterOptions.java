@@ -65,50 +65,6 @@ public record ClusterOptions(
         accounts = List.copyOf(accounts);
     }
 
-    /** Creates options from the components of version 0.2.0, with the default compression. */
-    public ClusterOptions(
-            @Nullable String name,
-            String host,
-            int port,
-            @Nullable String advertise,
-            boolean noAdvertise,
-            List<ServerUrl> routes,
-            @Nullable ServerLogin login,
-            @Nullable Duration timeout,
-            @Nullable TlsOptions tls,
-            SubjectRules importSubjects,
-            SubjectRules exportSubjects,
-            int poolSize,
-            List<String> accounts,
-            int connectRetries,
-            boolean connectBackoff,
-            @Nullable Duration pingInterval,
-            int pingMax,
-            @Nullable Duration writeDeadline,
-            WriteTimeoutPolicy writeTimeout) {
-        this(
-                name,
-                host,
-                port,
-                advertise,
-                noAdvertise,
-                routes,
-                login,
-                timeout,
-                tls,
-                importSubjects,
-                exportSubjects,
-                poolSize,
-                accounts,
-                connectRetries,
-                connectBackoff,
-                pingInterval,
-                pingMax,
-                writeDeadline,
-                writeTimeout,
-                CompressionOptions.of(CompressionMode.ACCEPT));
-    }
-
     /** Returns the default options. */
     public static ClusterOptions defaults() {
         return new Builder(new OptionValues()).build();

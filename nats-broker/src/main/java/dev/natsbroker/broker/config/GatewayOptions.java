@@ -52,21 +52,6 @@ public record GatewayOptions(
         remotes = List.copyOf(remotes);
     }
 
-    /** Creates options from the components of version 0.2.0, with defaults for the rest. */
-    public GatewayOptions(
-            @Nullable String name,
-            String host,
-            int port,
-            @Nullable String advertise,
-            @Nullable ServerLogin login,
-            @Nullable Duration timeout,
-            @Nullable TlsOptions tls,
-            boolean rejectsUnknown,
-            boolean connectBackoff,
-            List<Remote> remotes) {
-        this(name, host, port, advertise, login, timeout, tls, rejectsUnknown, connectBackoff, remotes, null);
-    }
-
     /** Returns the default options. */
     public static GatewayOptions defaults() {
         return new Builder(new OptionValues()).build();

@@ -52,37 +52,6 @@ public record LeafNodeOptions(
         remotes = List.copyOf(remotes);
     }
 
-    /** Creates options that bind unauthenticated leaf nodes to the default account. */
-    public LeafNodeOptions(
-            String host,
-            int port,
-            @Nullable String advertise,
-            boolean noAdvertise,
-            List<LeafUser> users,
-            @Nullable Duration authTimeout,
-            @Nullable TlsOptions tls,
-            boolean isolates,
-            Duration reconnect,
-            @Nullable String minVersion,
-            List<LeafRemoteOptions> remotes) {
-        this(
-                host,
-                port,
-                advertise,
-                noAdvertise,
-                users,
-                authTimeout,
-                tls,
-                isolates,
-                reconnect,
-                minVersion,
-                remotes,
-                null,
-                false,
-                null,
-                CompressionOptions.of(CompressionMode.S2_AUTO));
-    }
-
     /** Returns the default options. */
     public static LeafNodeOptions defaults() {
         return new Builder(new OptionValues()).build();

@@ -55,39 +55,6 @@ public record LeafRemoteOptions(
         }
     }
 
-    /** Creates options from the components of version 0.2.0, with defaults for the rest. */
-    public LeafRemoteOptions(
-            List<ServerUrl> urls,
-            @Nullable String account,
-            @Nullable Path credentials,
-            @Nullable String seed,
-            @Nullable TlsOptions tls,
-            boolean hub,
-            List<String> denyImports,
-            List<String> denyExports,
-            boolean shuffles,
-            boolean isolates,
-            boolean requestsIsolation,
-            boolean ignoresDiscovered) {
-        this(
-                urls,
-                account,
-                credentials,
-                seed,
-                tls,
-                hub,
-                denyImports,
-                denyExports,
-                shuffles,
-                isolates,
-                requestsIsolation,
-                ignoresDiscovered,
-                null,
-                null,
-                CompressionOptions.of(CompressionMode.S2_AUTO),
-                null);
-    }
-
     /** Connects to {@code urls} with the default account. */
     public static LeafRemoteOptions of(ServerUrl... urls) {
         return builder(List.of(urls)).build();

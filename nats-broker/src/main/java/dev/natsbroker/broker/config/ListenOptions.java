@@ -34,11 +34,6 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
         trustedProxies = List.copyOf(trustedProxies);
     }
 
-    /** Creates options without trusted proxies. */
-    public ListenOptions(String host, int port, boolean proxyProtocol) {
-        this(host, port, proxyProtocol, List.of());
-    }
-
     /** Returns the default options. */
     public static ListenOptions defaults() {
         return new Builder(new OptionValues()).build();

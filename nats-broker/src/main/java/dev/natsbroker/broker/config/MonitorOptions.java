@@ -29,27 +29,6 @@ public record MonitorOptions(
         httpsPort = MonitorKeys.HTTPS_PORT.checked(httpsPort);
     }
 
-    /** Creates options without the meters of prometheus-nats-exporter. */
-    public MonitorOptions(
-            @Nullable String host,
-            int httpPort,
-            int httpsPort,
-            String basePath,
-            JetStreamMeterOptions jetStreamMeters,
-            boolean statusPage) {
-        this(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage, ExporterMeterOptions.defaults());
-    }
-
-    /** Creates options with the status page enabled. */
-    public MonitorOptions(
-            @Nullable String host,
-            int httpPort,
-            int httpsPort,
-            String basePath,
-            JetStreamMeterOptions jetStreamMeters) {
-        this(host, httpPort, httpsPort, basePath, jetStreamMeters, true);
-    }
-
     /** Returns the default options. */
     public static MonitorOptions defaults() {
         return new Builder(new OptionValues()).build();

@@ -34,8 +34,8 @@ public record OperatorOptions(
         Set<String> pinnedAccounts,
         ResolverLimits resolverLimits) {
     /** No operator mode. */
-    public static final OperatorOptions NONE =
-            new OperatorOptions(List.of(), List.of(), Map.of(), null, null, false, null);
+    public static final OperatorOptions NONE = new OperatorOptions(
+            List.of(), List.of(), Map.of(), null, null, false, null, null, Set.of(), ResolverLimits.DEFAULTS);
 
     /** Copies the collections. */
     public OperatorOptions {
@@ -43,42 +43,6 @@ public record OperatorOptions(
         trustedKeys = List.copyOf(trustedKeys);
         accounts = Map.copyOf(accounts);
         pinnedAccounts = Set.copyOf(pinnedAccounts);
-    }
-
-    /** Creates options with the default resolver limits. */
-    public OperatorOptions(
-            List<String> operators,
-            List<String> trustedKeys,
-            Map<String, String> accounts,
-            @Nullable ResolverOptions resolver,
-            @Nullable URI accountUrl,
-            boolean asksServers,
-            @Nullable String defaultSentinel,
-            @Nullable TlsOptions resolverTls,
-            Set<String> pinnedAccounts) {
-        this(
-                operators,
-                trustedKeys,
-                accounts,
-                resolver,
-                accountUrl,
-                asksServers,
-                defaultSentinel,
-                resolverTls,
-                pinnedAccounts,
-                ResolverLimits.DEFAULTS);
-    }
-
-    /** Creates options without pinned accounts and without resolver TLS. */
-    public OperatorOptions(
-            List<String> operators,
-            List<String> trustedKeys,
-            Map<String, String> accounts,
-            @Nullable ResolverOptions resolver,
-            @Nullable URI accountUrl,
-            boolean asksServers,
-            @Nullable String defaultSentinel) {
-        this(operators, trustedKeys, accounts, resolver, accountUrl, asksServers, defaultSentinel, null, Set.of());
     }
 
     /** Whether a trusted operator is configured. */

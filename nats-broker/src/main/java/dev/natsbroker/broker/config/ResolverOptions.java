@@ -26,9 +26,4 @@ public record ResolverOptions(Path directory, boolean allowDelete, boolean hardD
                     "the interval of the resolver is " + interval + "; give a positive duration");
         }
     }
-
-    /** Creates options with the default interval. */
-    public ResolverOptions(Path directory, boolean allowDelete, boolean hardDelete) {
-        this(directory, allowDelete, hardDelete, DEFAULT_INTERVAL);
-    }
 }

@@ -37,40 +37,19 @@ public record UserOptions(
         connectionTypes = Collections.unmodifiableSet(types);
     }
 
-    /** Creates a user without a rate limit. */
-    public UserOptions(
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable String nkey,
-            @Nullable PermissionOptions permissions,
-            Set<ConnectionType> connectionTypes,
-            boolean proxyRequired) {
-        this(user, password, nkey, permissions, connectionTypes, proxyRequired, PublishRate.NONE);
-    }
-
-    /** Creates a user that does not require a proxy. */
-    public UserOptions(
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable String nkey,
-            @Nullable PermissionOptions permissions,
-            Set<ConnectionType> connectionTypes) {
-        this(user, password, nkey, permissions, connectionTypes, false);
-    }
-
     /** A user with a password and no restrictions of its own. */
     public static UserOptions of(String user, @Nullable String password) {
-        return new UserOptions(user, password, null, null, Set.of());
+        return new UserOptions(user, password, null, null, Set.of(), false, PublishRate.NONE);
     }
 
     /** A user with a password and permissions. */
     public static UserOptions of(String user, @Nullable String password, PermissionOptions permissions) {
-        return new UserOptions(user, password, null, permissions, Set.of());
+        return new UserOptions(user, password, null, permissions, Set.of(), false, PublishRate.NONE);
     }
 
     /** A user that authenticates with an NKey. */
     public static UserOptions ofNkey(String nkey) {
-        return new UserOptions(null, null, nkey, null, Set.of());
+        return new UserOptions(null, null, nkey, null, Set.of(), false, PublishRate.NONE);
     }
 
     /** The name, or the public NKey of a user that has none. */

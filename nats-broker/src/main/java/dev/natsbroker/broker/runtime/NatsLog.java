@@ -53,18 +53,6 @@ public final class NatsLog implements ServerLog, AutoCloseable {
             boolean syslog,
             @Nullable String remoteSyslog) {
 
-        /** Creates settings without syslog. */
-        public Settings(
-                boolean debug,
-                boolean trace,
-                boolean time,
-                boolean utc,
-                @Nullable Path file,
-                long sizeLimitBytes,
-                int filesMax) {
-            this(debug, trace, time, utc, file, sizeLimitBytes, filesMax, false, null);
-        }
-
         /** Whether the two settings are equal apart from their log levels. */
         private boolean writesLike(Settings other) {
             return equals(new Settings(

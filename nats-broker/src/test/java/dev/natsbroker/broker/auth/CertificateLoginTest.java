@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import java.io.IOException;
@@ -87,7 +88,8 @@ class CertificateLoginTest {
 
     @Test
     void shouldSkipUsersOfOtherConnectionTypes() throws Exception {
-        UserOptions web = new UserOptions("alice@example.com", null, null, null, Set.of(ConnectionType.WEBSOCKET));
+        UserOptions web = new UserOptions(
+                "alice@example.com", null, null, null, Set.of(ConnectionType.WEBSOCKET), false, PublishRate.NONE);
         assertThat(login("alternative-names", null, web, UserOptions.of("CN=alice,OU=Unit,O=Org", null)))
                 .isEqualTo("CN=alice,OU=Unit,O=Org");
     }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.config.UserOptions;
 import java.nio.charset.StandardCharsets;
@@ -251,8 +252,10 @@ class ConfiguredAuthenticatorTest {
 
     @Test
     void shouldCheckConnectionTypes() {
-        UserOptions web = new UserOptions("w", "x", null, null, Set.of(ConnectionType.WEBSOCKET));
-        UserOptions standard = new UserOptions("s", "x", null, null, Set.of(ConnectionType.STANDARD));
+        UserOptions web =
+                new UserOptions("w", "x", null, null, Set.of(ConnectionType.WEBSOCKET), false, PublishRate.NONE);
+        UserOptions standard =
+                new UserOptions("s", "x", null, null, Set.of(ConnectionType.STANDARD), false, PublishRate.NONE);
         ConfiguredAuthenticator authenticator = users(null, web, standard);
 
         assertThat(rejected(authenticator, user("w", "x"))).isEqualTo("authentication error - User \"w\"");
@@ -313,7 +316,8 @@ class ConfiguredAuthenticatorTest {
         @Test
         void shouldDropUserThatIsGoneOrChanged() {
             AccountOptions other = AccountOptions.of("A", UserOptions.of("a", "x"));
-            UserOptions byWebSocket = new UserOptions("a", "x", null, null, Set.of(ConnectionType.WEBSOCKET));
+            UserOptions byWebSocket =
+                    new UserOptions("a", "x", null, null, Set.of(ConnectionType.WEBSOCKET), false, PublishRate.NONE);
 
             assertThat(after(with(UserOptions.of("b", "x")), ofA, a)).isNull();
             assertThat(after(with(UserOptions.of("a", "y")), ofA, a)).isNull();

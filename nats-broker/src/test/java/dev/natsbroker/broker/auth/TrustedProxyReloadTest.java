@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.UserOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -21,7 +22,7 @@ class TrustedProxyReloadTest {
 
     private static ConnectionAdmission admission(boolean proxyRequired, NKey... trusted) {
         return Ports.admission(BrokerOptions.builder()
-                .users(new UserOptions("a", "x", null, null, Set.of(), proxyRequired))
+                .users(new UserOptions("a", "x", null, null, Set.of(), proxyRequired, PublishRate.NONE))
                 .listen(listen -> listen.trustedProxies(
                         Stream.of(trusted).map(NKey::publicKey).toList()))
                 .build());

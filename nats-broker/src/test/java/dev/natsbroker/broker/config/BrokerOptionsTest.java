@@ -16,7 +16,7 @@ class BrokerOptionsTest {
     void shouldStartFromTheDefaultsOfTheReference() {
         BrokerOptions options = BrokerOptions.defaults();
 
-        assertThat(options.listen()).isEqualTo(new ListenOptions("0.0.0.0", 4222, false));
+        assertThat(options.listen()).isEqualTo(new ListenOptions("0.0.0.0", 4222, false, List.of()));
         assertThat(options.limits().maxPayloadBytes()).isEqualTo(1_048_576);
         assertThat(options.limits().maxPendingBytes()).isEqualTo(67_108_864);
         assertThat(options.limits().maxControlLineBytes()).isEqualTo(4096);
@@ -39,7 +39,7 @@ class BrokerOptionsTest {
                 .token("t")
                 .users(UserOptions.of("a", "b"))
                 .noAuthUser("a")
-                .account(AccountOptions.of("A").withLimits(new AccountLimits(1, 2, 3, 4)))
+                .account(AccountOptions.of("A").withLimits(new AccountLimits(1, 2, 3, 4, PublishRate.NONE)))
                 .mapping(MappingOptions.of("x", "y"))
                 .httpPort(-1)
                 .ping(Duration.ofSeconds(1), 3)
@@ -47,7 +47,7 @@ class BrokerOptionsTest {
                 .engine(engine -> engine.eventLoops(2))
                 .build();
 
-        assertThat(options.listen()).isEqualTo(new ListenOptions("127.0.0.1", -1, false));
+        assertThat(options.listen()).isEqualTo(new ListenOptions("127.0.0.1", -1, false, List.of()));
         assertThat(options.authorization().users()).containsExactly(UserOptions.of("a", "b"));
         assertThat(options.accounts().get("A").limits().maxPayload()).isEqualTo(3);
         assertThat(options.mappings()).containsExactly(MappingOptions.of("x", "y"));
@@ -84,7 +84,7 @@ class BrokerOptionsTest {
                         .build())
                 .withMessageContaining("0 (no limit) to 255");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new UserOptions(null, "p", null, null, Set.of()))
+                .isThrownBy(() -> new UserOptions(null, "p", null, null, Set.of(), false, PublishRate.NONE))
                 .withMessageContaining("either a name or an nkey");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new WeightedDestination("d", 101, null))

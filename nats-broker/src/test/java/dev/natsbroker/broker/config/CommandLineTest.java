@@ -202,7 +202,7 @@ class CommandLineTest {
                 CommandLine.parse("-c", "f", "-n", "flag", "-D=false").load(loader, base);
 
         BrokerOptions options = loaded.options();
-        assertThat(options.listen()).isEqualTo(new ListenOptions("base", 2, false));
+        assertThat(options.listen()).isEqualTo(new ListenOptions("base", 2, false, List.of()));
         assertThat(options.identity().serverName()).isEqualTo("flag");
         assertThat(options.log().debug()).isFalse();
         assertThat(options.log().trace()).isTrue();

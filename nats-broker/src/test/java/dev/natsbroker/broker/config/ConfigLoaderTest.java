@@ -249,10 +249,14 @@ class ConfigLoaderTest {
                 .isEqualTo(new AccountOptions(
                         "A",
                         List.of(UserOptions.of("a", "b")),
-                        new AccountLimits(1, 2, 3000, 4),
+                        new AccountLimits(1, 2, 3000, 4, PublishRate.NONE),
                         List.of(MappingOptions.of("f.*", "g.$1")),
                         new PermissionOptions(SubjectRules.allow("x"), SubjectRules.allowAll(), null),
-                        null));
+                        null,
+                        List.of(),
+                        List.of(),
+                        null,
+                        List.of()));
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.config.ResolverLimits;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -282,7 +284,10 @@ class AccountUrlTest {
                 null,
                 URI.create("http://127.0.0.1:" + web.getAddress().getPort() + "/jwt/"),
                 false,
-                null);
+                null,
+                null,
+                Set.of(),
+                ResolverLimits.DEFAULTS);
         try (NatsBroker broker = NatsBroker.start(BrokerOptions.builder()
                 .listen(listen -> listen.host("127.0.0.1").port(-1))
                 .authorization(authorization -> authorization.operator(operator).timeout(Duration.ofSeconds(20)))

@@ -28,7 +28,11 @@ class KeptAccountsTest {
 
     private StoredAccounts registry() {
         return new StoredAccounts(
-                Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), 0, Map::of, changed -> {
+                Disk.system(),
+                new ResolverOptions(folder.resolve("jwt"), true, false, ResolverOptions.DEFAULT_INTERVAL),
+                0,
+                Map::of,
+                changed -> {
                     if (isRejected) {
                         throw new IllegalArgumentException("cannot work with that");
                     }

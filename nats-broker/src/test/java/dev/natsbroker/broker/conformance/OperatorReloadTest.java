@@ -8,8 +8,10 @@ import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.config.ResolverLimits;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +31,10 @@ class OperatorReloadTest {
                 null,
                 null,
                 false,
-                null);
+                null,
+                null,
+                Set.of(),
+                ResolverLimits.DEFAULTS);
         return BrokerOptions.builder()
                 .listen(listen -> listen.host("127.0.0.1").port(-1))
                 .authorization(authorization -> authorization.operator(operator))
@@ -83,7 +88,10 @@ class OperatorReloadTest {
                 null,
                 null,
                 false,
-                null);
+                null,
+                null,
+                Set.of(),
+                ResolverLimits.DEFAULTS);
 
         try (NatsBroker broker = NatsBroker.start(options("").toBuilder()
                 .authorization(authorization -> authorization.operator(operator))
@@ -100,7 +108,16 @@ class OperatorReloadTest {
 
             broker.reload(options("").toBuilder()
                     .authorization(authorization -> authorization.operator(new OperatorOptions(
-                            before.operators(), before.trustedKeys(), before.accounts(), null, null, false, sentinel)))
+                            before.operators(),
+                            before.trustedKeys(),
+                            before.accounts(),
+                            null,
+                            null,
+                            false,
+                            sentinel,
+                            null,
+                            Set.of(),
+                            ResolverLimits.DEFAULTS)))
                     .build());
 
             RawClient.connect(broker.port()).expectSilenceUntilPong().close();

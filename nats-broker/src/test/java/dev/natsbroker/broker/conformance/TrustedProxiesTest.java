@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.UserOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -173,7 +174,7 @@ class TrustedProxiesTest {
     }
 
     private static BrokerOptions options(boolean proxyRequired, NKey... trusted) {
-        UserOptions user = new UserOptions("u", "x", null, null, Set.of(), proxyRequired);
+        UserOptions user = new UserOptions("u", "x", null, null, Set.of(), proxyRequired, PublishRate.NONE);
         return BrokerOptions.builder()
                 .listen(listen -> listen.host("127.0.0.1")
                         .port(-1)

@@ -61,7 +61,7 @@ class NatsLogTest {
         try (NatsLog log = new NatsLog(settings(false, null, 0, 0), clock, standardError)) {
             log.debug("hidden");
             log.trace("hidden");
-            log.reconfigure(new NatsLog.Settings(true, true, false, true, null, 0, 0));
+            log.reconfigure(new NatsLog.Settings(true, true, false, true, null, 0, 0, false, null));
             log.debug("a");
             log.trace("b");
         }
@@ -208,7 +208,8 @@ class NatsLogTest {
     void shouldKeepItsDestinationWhenTheNewOneCannotBeOpened() throws IOException {
         try (NatsLog log = new NatsLog(settings(false, null, 0, 0), clock, standardError)) {
             Path missing = folder.resolve("missing").resolve("server.log");
-            assertThatThrownBy(() -> log.reconfigure(new NatsLog.Settings(true, true, true, true, missing, 0, 0)))
+            assertThatThrownBy(() ->
+                            log.reconfigure(new NatsLog.Settings(true, true, true, true, missing, 0, 0, false, null)))
                     .hasMessageContaining("no such file or directory");
             log.info("still here");
             log.debug("hidden");
@@ -334,7 +335,7 @@ class NatsLogTest {
     }
 
     private static NatsLog.Settings settings(boolean time, @Nullable Path file, long sizeLimitBytes, int filesMax) {
-        return new NatsLog.Settings(false, false, time, true, file, sizeLimitBytes, filesMax);
+        return new NatsLog.Settings(false, false, time, true, file, sizeLimitBytes, filesMax, false, null);
     }
 
     /** What a file that was put aside at the time has after its name: local time. */

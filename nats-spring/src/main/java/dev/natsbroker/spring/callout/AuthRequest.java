@@ -63,19 +63,7 @@ public record AuthRequest(
             @Nullable String type,
             @Nullable String language,
             @Nullable String version,
-            @Nullable String mqttId) {
-        /** Describes a client that does not use MQTT. */
-        public Client(
-                String host,
-                long id,
-                @Nullable String name,
-                @Nullable String kind,
-                @Nullable String type,
-                @Nullable String language,
-                @Nullable String version) {
-            this(host, id, name, kind, type, language, version, null);
-        }
-    }
+            @Nullable String mqttId) {}
 
     /**
      * The client's TLS connection.

@@ -33,19 +33,14 @@ public record Redrive(
         }
     }
 
-    /** Selects only dead letters that their consumers can verify. */
-    public Redrive(@Nullable String filter, @Nullable Long from, @Nullable Long to, @Nullable Integer rate) {
-        this(filter, from, to, rate, null);
-    }
-
     /** All dead letters of the stream. */
     public static Redrive all() {
-        return new Redrive(null, null, null, null);
+        return new Redrive(null, null, null, null, null);
     }
 
     /** The dead letters whose subjects match {@code filter}. */
     public static Redrive matching(String filter) {
-        return new Redrive(filter, null, null, null);
+        return new Redrive(filter, null, null, null, null);
     }
 
     /** Returns a copy that is limited to these sequences, inclusive. */

@@ -38,34 +38,6 @@ public record CoreListenerOptions(
         long pendingBytesMax,
         boolean includeExceptionMessage) {
 
-    /** Creates options whose error replies reveal no exception messages. */
-    public CoreListenerOptions(
-            List<SubjectPattern> subjects,
-            @Nullable String queue,
-            List<SubjectPattern> sendTo,
-            int concurrency,
-            @Nullable Executor executor,
-            @Nullable Duration timeout,
-            @Nullable NatsListenerErrorHandler errorHandler,
-            boolean autoStartup,
-            Duration shutdownTimeout,
-            long pendingMessagesMax,
-            long pendingBytesMax) {
-        this(
-                subjects,
-                queue,
-                sendTo,
-                concurrency,
-                executor,
-                timeout,
-                errorHandler,
-                autoStartup,
-                shutdownTimeout,
-                pendingMessagesMax,
-                pendingBytesMax,
-                false);
-    }
-
     /** Validates the options. */
     public CoreListenerOptions {
         Assert.isTrue(concurrency > 0, () -> "concurrency is " + concurrency + ", allowed is 1 or more");

@@ -37,35 +37,4 @@ public record ListenerSnapshot(
         long dropped,
         @Nullable Long lag,
         @Nullable Duration lagAge,
-        @Nullable String problem) {
-    /** Creates a snapshot without a problem, in which the age of the lag is unknown. */
-    public ListenerSnapshot(
-            String id,
-            String kind,
-            String connection,
-            List<String> sources,
-            ListenerState state,
-            boolean paused,
-            long received,
-            long processed,
-            long failed,
-            long inFlight,
-            long dropped,
-            @Nullable Long lag) {
-        this(
-                id,
-                kind,
-                connection,
-                sources,
-                state,
-                paused,
-                received,
-                processed,
-                failed,
-                inFlight,
-                dropped,
-                lag,
-                null,
-                null);
-    }
-}
+        @Nullable String problem) {}

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
 import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
 import dev.natsbroker.spring.listener.jetstream.handling.RepeatedMessagesException;
@@ -11,7 +10,6 @@ import dev.natsbroker.spring.transaction.InboxEntry;
 import dev.natsbroker.spring.transaction.InboxOrigins;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsMessage;
 import io.nats.client.support.NatsJetStreamConstants;
@@ -36,11 +34,6 @@ public final class InboxHandlers {
     private final String partitionPrefix;
     private final @Nullable Integer orderByToken;
     private final boolean orderByKey;
-
-    /** Creates the wrappers for a durable consumer on the default connection, in its own domain. */
-    public InboxHandlers(Inbox inbox, ConsumerSettings settings) {
-        this(inbox, settings, new InboxOrigins(NatsConnections.DEFAULT, JetStreamOptions.defaultOptions()));
-    }
 
     /** Creates the wrappers for a durable consumer. */
     public InboxHandlers(Inbox inbox, ConsumerSettings settings, InboxOrigins origins) {

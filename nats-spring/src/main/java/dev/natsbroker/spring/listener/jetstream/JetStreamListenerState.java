@@ -36,35 +36,4 @@ public record JetStreamListenerState(
         long lag,
         @Nullable String lastFailure,
         long misplaced,
-        Map<String, Long> partitions) {
-    /** Creates the state of a listener on a stream without partitions. */
-    public JetStreamListenerState(
-            String stream,
-            @Nullable String consumer,
-            boolean consuming,
-            long received,
-            long acked,
-            long nacked,
-            long terminated,
-            long deadLettered,
-            long failed,
-            int inFlight,
-            long lag,
-            @Nullable String lastFailure) {
-        this(
-                stream,
-                consumer,
-                consuming,
-                received,
-                acked,
-                nacked,
-                terminated,
-                deadLettered,
-                failed,
-                inFlight,
-                lag,
-                lastFailure,
-                0,
-                Map.of());
-    }
-}
+        Map<String, Long> partitions) {}

@@ -49,24 +49,13 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private volatile ResultPublisher results;
 
     /**
-     * Creates a handler.
+     * Creates a handler whose results continue the trace of their message.
      *
      * @param method created with {@link Ack} as a provided type
      * @param timeout the timeout per invocation; null for no limit
      * @param patterns filter subjects of the listener, for {@code @DestinationVariable}
      * @param sendTo the subjects to publish results to
      */
-    public JetStreamMethodHandler(
-            ListenerMethod method,
-            @Nullable Duration timeout,
-            List<SubjectPattern> patterns,
-            List<SubjectPattern> sendTo,
-            PayloadConverters converters,
-            ListenerSettings settings) {
-        this(method, timeout, patterns, sendTo, converters, settings, ListenerObservation.NONE);
-    }
-
-    /** Creates a handler whose results continue the trace of their message. */
     public JetStreamMethodHandler(
             ListenerMethod method,
             @Nullable Duration timeout,

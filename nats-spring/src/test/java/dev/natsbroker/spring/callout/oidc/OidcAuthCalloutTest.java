@@ -55,7 +55,7 @@ class OidcAuthCalloutTest {
     private static AuthRequest request(@Nullable String password, @Nullable String token) {
         return new AuthRequest(
                 new AuthRequest.Server("N", "server", "127.0.0.1", null, null, List.of()),
-                new AuthRequest.Client("127.0.0.1", 1, null, null, null, null, null),
+                new AuthRequest.Client("127.0.0.1", 1, null, null, null, null, null, null),
                 new AuthRequest.Credentials("any", password, token, null, null, null, null),
                 null,
                 "U",

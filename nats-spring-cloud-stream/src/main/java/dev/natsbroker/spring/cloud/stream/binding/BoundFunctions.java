@@ -12,7 +12,6 @@ import org.springframework.cloud.function.context.catalog.SimpleFunctionRegistry
 import org.springframework.cloud.stream.config.BindingServiceProperties;
 import org.springframework.cloud.stream.function.BindableFunctionProxyFactory;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.messaging.MessageChannel;
 
 /**
@@ -23,13 +22,6 @@ import org.springframework.messaging.MessageChannel;
 public record BoundFunctions(ApplicationContext context) {
 
     private static final String OUTER_CONTEXT = "outerContext";
-
-    /** An instance for an application without functions. */
-    public static BoundFunctions none() {
-        GenericApplicationContext empty = new GenericApplicationContext();
-        empty.refresh();
-        return new BoundFunctions(empty);
-    }
 
     /** The channels to which the function of an input binding sends its results, by binding name. */
     public Map<String, MessageChannel> outputsOf(@Nullable String input) {

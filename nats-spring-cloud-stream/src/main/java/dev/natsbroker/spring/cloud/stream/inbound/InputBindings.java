@@ -36,15 +36,6 @@ public final class InputBindings {
     private final BoundFunctions functions;
     private final BindingProblems problems;
 
-    /** Creates an instance for bindings that belong to no function, and whose problems are only logged. */
-    public InputBindings(
-            NatsListenerContainerFactory factory,
-            NatsListenerEndpointRegistry registry,
-            JetStreamOperations jetStream,
-            NatsProvisioner provisioner) {
-        this(factory, registry, jetStream, provisioner, BoundFunctions.none(), new BindingProblems());
-    }
-
     /** Creates an instance whose listeners are created by {@code factory} and registered with {@code registry}. */
     public InputBindings(
             NatsListenerContainerFactory factory,

@@ -18,10 +18,6 @@ public final class PolledDeadLetters implements MessageHandler {
     private final DeadLetterPublisher letters;
 
     /** Creates a handler for a dead letter subject, which supports the same placeholders as for listeners. */
-    public PolledDeadLetters(String subject) {
-        this(subject, JetStreamOptions.defaultOptions());
-    }
-
     PolledDeadLetters(String subject, JetStreamOptions options) {
         this.letters = new DeadLetterPublisher(subject, options, CONFIRM_TIMEOUT);
     }

@@ -26,18 +26,7 @@ public final class OutputBindings {
     private final BoundFunctions functions;
     private final Supplier<NatsScheduler> scheduler;
 
-    /** Creates an instance for bindings that belong to no function. */
-    public OutputBindings(NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed) {
-        this(nats, jetStream, unconfirmed, BoundFunctions.none());
-    }
-
-    /** Creates an instance that publishes with these templates. */
-    public OutputBindings(
-            NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed, BoundFunctions functions) {
-        this(nats, jetStream, unconfirmed, functions, NatsScheduler::system);
-    }
-
-    /** The same, with the scheduler that times the retries of reactive functions. */
+    /** Creates an instance that publishes with these templates. The scheduler times the retries of reactive functions. */
     public OutputBindings(
             NatsOperations nats,
             JetStreamOperations jetStream,

@@ -1,10 +1,8 @@
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
 import dev.natsbroker.spring.cloud.stream.binding.BindingProblems;
-import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
-import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsProducerProperties;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
@@ -33,16 +31,6 @@ public final class NatsProvisioner
     private final Runnable first;
     private final WildcardInputs wildcardInputs;
     private final BindingProblems problems;
-
-    /** Creates a provisioner that is unaware of other bindings. */
-    public NatsProvisioner(JetStreamOperations jetStream, NatsBinderProperties properties, Runnable first) {
-        this(
-                jetStream,
-                properties,
-                first,
-                new WildcardInputs(BoundFunctions.none(), new NatsExtendedBindingProperties()),
-                new BindingProblems());
-    }
 
     /**
      * Creates a provisioner.
