@@ -202,7 +202,6 @@ final class PackageTable {
                         "account",
                         "routing"));
         row("jetstream.peer", "replication", "jetstream.model", "json", "runtime");
-        row("jetstream.peer.legacy", "jetstream.peer");
         row(
                 "jetstream.replica",
                 "jetstream.blob",
@@ -219,7 +218,7 @@ final class PackageTable {
                 "jetstream.stream",
                 "jetstream.stream.core",
                 "jetstream.stream.read");
-        replicaRow("jetstream.meta", "jetstream.peer.legacy");
+        replicaRow("jetstream.meta");
         streamRow("jetstream.takeover.format", "jetstream.store.file.format", "s2");
         streamRow(
                 "jetstream.takeover",

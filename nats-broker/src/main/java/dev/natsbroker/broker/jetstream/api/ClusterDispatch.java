@@ -317,7 +317,7 @@ final class ClusterDispatch {
     }
 
     /**
-     * The successor runs an older release, or does not have the request. If it responds all the same, its response arrives first.
+     * The successor may not have the request. If it responds all the same, its response arrives first.
      */
     private void rejectLate(ApiEndpoint endpoint, ApiRequest request) {
         node.attempts()

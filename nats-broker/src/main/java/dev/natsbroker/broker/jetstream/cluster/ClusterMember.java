@@ -98,8 +98,6 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     void start() {
-        cluster.hosting().findDelayHidingBy(() -> cluster.catalog().hidesMirroredDelays(cluster.livePeers()));
-        cluster.hosting().findProducerSupportBy(() -> cluster.catalog().producerSupport(cluster.livePeers()));
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(Reconciler.ADOPT, new StreamDecisions(meta)::adopt);
         new MoveCalls(cluster, streamOwners, groups, this::reviewStream).start(new MoveDecisions(meta));

@@ -20,8 +20,7 @@ record ClusterPartitions(ClusterContext cluster, StreamOwners streamOwners, Elec
     }
 
     void review(Collection<JetStreamAccount> accounts) {
-        boolean mayRoute =
-                streamOwners.local().isServing() && cluster.catalog().canRouteToPartitions(cluster.livePeers());
+        boolean mayRoute = streamOwners.local().isServing();
         for (JetStreamAccount account : accounts) {
             if (account.core().partitionGroups() == null) { // other servers may route before this one does
                 hostOf(account).nameGroups();

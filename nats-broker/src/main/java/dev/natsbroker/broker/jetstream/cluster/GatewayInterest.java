@@ -27,7 +27,7 @@ record GatewayInterest(ClusterContext cluster) {
         return cluster.ask(server, CONFIRM, true);
     }
 
-    /** Never fails: a server of release 0.8.0 rejects the call. */
+    /** Never fails, even if a call does. */
     CompletableFuture<?> await() {
         Topology around = cluster.parts().topology().get();
         if (around.otherClusters() == Topology.Gateways.NONE) {

@@ -59,7 +59,7 @@ final class Handovers {
     private static final int DIGESTS_MAX = 100_000;
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** What may be held with any heap, and what a successor of release 0.5.0 takes in its one page. */
+    /** What may be held with any heap, and the one page for a successor that takes no late publishes. */
     private static final int HELD_BYTES_MIN = 16 << 20;
 
     private static final long HELD_BYTES_MAX = 512 << 20;
@@ -138,7 +138,7 @@ final class Handovers {
         after(REJECTION_DELAY, () -> awaitSuccessor(start, sinceNanos));
     }
 
-    /** A successor that had no route to this server has not asked it. One of release 0.5.0 rejects the question. */
+    /** A successor that had no route to this server has not asked it. */
     private void endIfPassedOver(Leader stopped) {
         StreamKey key = stopped.start.stream();
         StreamRecord stream = cluster.catalog().find(key);
@@ -189,7 +189,7 @@ final class Handovers {
                 && (stopped == null || !successor.mayFollow(stopped.start) || !successors.isInheriting(stopped.start));
     }
 
-    /** Completes when the successor may store its own publishes. One of release 0.5.0 takes no late ones. */
+    /** Completes when the successor may store its own publishes. */
     private CompletableFuture<Boolean> giveWay(Leader stopped, Start successor) {
         handingOver++;
         unended.add(stopped.handover);
@@ -217,7 +217,7 @@ final class Handovers {
         return handedOver.thenApply(areInherited -> true);
     }
 
-    /** Never fails: a successor of release 0.4.0 rejects the request, and inherits all publishes. */
+    /** Never fails: a successor that the request does not reach inherits all publishes. */
     private CompletableFuture<Boolean> haveMarked(Leader stopped, Start successor) {
         String id = ShortHash.of(successor.server() + ' ' + successor.number());
         String group = SuccessorMarks.group(id, clusterOf(successor.server()).equals(clusterOf(cluster.self())));

@@ -125,8 +125,7 @@ final class LeaderReturns {
 
     private boolean isClusterChanging() {
         Set<String> removed = cluster.catalog().serverNames(true);
-        return cluster.catalog().hasServerWithoutHomes(cluster.livePeers())
-                || cluster.catalog().rebalance().isRunning()
+        return cluster.catalog().rebalance().isRunning()
                 || cluster.livePeers().isAnyTakingOver()
                 || cluster.livePeers().online().values().stream()
                         .anyMatch(server -> server.presence() != Heartbeat.Presence.STAYING || server.isRepairing())

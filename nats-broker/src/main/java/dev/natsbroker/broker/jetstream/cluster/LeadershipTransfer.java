@@ -215,13 +215,12 @@ public final class LeadershipTransfer {
         return transfer;
     }
 
-    /** Whether this server leaves new requests for a group to the successor that it is handing over to. An older release would reject them. */
+    /** Whether this server leaves new requests for a group to the successor that it is handing over to. */
     public boolean leavesRequestsOf(long group) {
         ReplicatedStreamOwner streamOwner = streamOwners.led().get(group);
-        boolean isHandingOver = group == MetaGroup.ID
+        return group == MetaGroup.ID
                 ? endingTerm != null && endingTerm.equals(meta.term())
                 : streamOwner != null && streamOwner.isHandingOver();
-        return isHandingOver && !cluster.catalog().hasServerWithoutHomes(cluster.livePeers());
     }
 
     /** Whether this server is handing over a stream, or for null the meta group, or has just done so: others may still consider it the leader. */

@@ -27,7 +27,7 @@ import java.util.function.Function;
 record MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
     /**
      * @param from the sequence that the page begins at
-     * @param to the last sequence that a page of messages may cover; 0 for any. Release 0.8.0 ignores it
+     * @param to the last sequence that a page of messages may cover; 0 for any
      * @param reservedBytes see {@link ReadAhead.Range}
      */
     record PageRequest(MoveDecisions.Stage stage, long from, long to, int reservedBytes) {}

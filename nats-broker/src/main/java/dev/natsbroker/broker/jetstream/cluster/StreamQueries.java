@@ -156,7 +156,7 @@ public final class StreamQueries {
                         .map(led -> ask(led.getKey(), led.getValue(), "").thenAccept(all::putAll)));
     }
 
-    /** The summaries of streams of one account, by their names; omits streams that no server serves, or one before 0.5.0. */
+    /** The summaries of streams of one account, by their names; omits streams that no server serves. */
     public CompletableFuture<Map<String, PartitionSummary>> summaries(List<StreamRecord> streams) {
         Map<String, PartitionSummary> all = new HashMap<>();
         return Retries.gather(
@@ -330,7 +330,7 @@ public final class StreamQueries {
 
     /** The cluster in which a client requested a stream; this server's cluster if none was reported. */
     public CompletableFuture<String> originOf(StreamKey key, @Nullable LeafOrigin leaf) {
-        // A leaf node also reports its cluster, for older releases. That report must not be left for the next request.
+        // A leaf node reports its cluster like any other server. That report must not be left for the next request.
         CompletableFuture<String> reported = reportedOriginOf(key);
         return leaf == null ? reported : CompletableFuture.completedFuture(leaf.cluster());
     }

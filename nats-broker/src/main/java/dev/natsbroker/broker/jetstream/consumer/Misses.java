@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.MissCause;
 import dev.natsbroker.broker.jetstream.model.MissCount;
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.rules.LossRules;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
@@ -230,7 +229,7 @@ final class Misses {
             return;
         }
         date();
-        if (context.isOpen && !context.consumerStore.hasFailed() && isReadableEverywhere()) {
+        if (context.isOpen && !context.consumerStore.hasFailed()) {
             tallies.forEach((cause, tally) -> {
                 if (tally.isUnlogged) {
                     tally.isUnlogged = false;
@@ -251,11 +250,6 @@ final class Misses {
             tally.hasGrown = false;
             tally.hasGrownForCertain = false;
         }
-    }
-
-    /** The release that has brought producers is the first to read these counts. */
-    private boolean isReadableEverywhere() {
-        return !context.state.missed().isEmpty() || context.host.producerSupport() == ProducerSupport.COMPLETE;
     }
 
     List<MissCount> counts() {

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.jetstream.engine.log.StreamQuantum;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.stream.core.KeptMemory;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
@@ -41,15 +40,8 @@ final class AccountOnLane implements StreamHost {
      * @param count the configured number of replicas, which selects the account's tier
      * @param storage the storage on this server
      * @param servers the servers that hold the stream
-     * @param producerSupport see {@link StreamHost#producerSupport}
-     * @param hidesMirroredDelays whether all servers hide the delayed messages of a mirror
      */
-    record Replicas(
-            int count,
-            StreamStorage storage,
-            Supplier<@Nullable ClusterInfo> servers,
-            Supplier<ProducerSupport> producerSupport,
-            BooleanSupplier hidesMirroredDelays) {}
+    record Replicas(int count, StreamStorage storage, Supplier<@Nullable ClusterInfo> servers) {}
 
     private static final byte[] SID = {'0'};
     private static final MessageSink NO_RECEIVER = (message, subscription, batch) -> false;
@@ -299,16 +291,6 @@ final class AccountOnLane implements StreamHost {
     @Override
     public RandomGenerator secrets() {
         return setup.storage().secrets();
-    }
-
-    @Override
-    public boolean hidesMirroredDelays() {
-        return !isReplicated() || replicas.hidesMirroredDelays.getAsBoolean();
-    }
-
-    @Override
-    public ProducerSupport producerSupport() {
-        return replicas.producerSupport.get();
     }
 
     private static byte[] bytes(String text) {

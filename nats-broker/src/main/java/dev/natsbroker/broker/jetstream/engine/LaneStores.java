@@ -17,7 +17,6 @@ import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -45,7 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +73,6 @@ final class LaneStores implements StreamStores {
     /** The copies of streams. A stream of a standalone server has none before it is first stopped. */
     private final Map<StreamStorage, StreamReplica> copies = new ConcurrentHashMap<>();
 
-    private volatile Supplier<ProducerSupport> producerSupport = () -> ProducerSupport.COMPLETE;
-    private volatile BooleanSupplier hidesMirroredDelays = () -> true;
     private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
 
     LaneStores(
@@ -107,14 +103,6 @@ final class LaneStores implements StreamStores {
 
     void coordinateHandoversBy(Function<StreamDefinition, PublishHandover.Coordinator> coordinators) {
         handovers = coordinators;
-    }
-
-    void findProducerSupportBy(Supplier<ProducerSupport> support) {
-        producerSupport = support;
-    }
-
-    void findDelayHidingBy(BooleanSupplier hides) {
-        hidesMirroredDelays = hides;
     }
 
     /** The context for a file store that writes to {@code log}. */
@@ -221,12 +209,7 @@ final class LaneStores implements StreamStores {
             JetStreamAccount account,
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
-        AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(
-                config.numReplicas(),
-                storage,
-                cluster,
-                () -> producerSupport.get(),
-                () -> hidesMirroredDelays.getAsBoolean());
+        AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(config.numReplicas(), storage, cluster);
         return new AccountOnLane(setup, account.core(), account.resources(), heap, storageWatch, replicas);
     }
 

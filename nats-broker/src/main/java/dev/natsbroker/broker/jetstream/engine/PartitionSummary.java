@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param received how many messages the stream has stored since it was created, with those that were removed
  * @param durables the names of the durable consumers of clients
- * @param readers see {@link #readerOf}; null from a server before 0.7.0
+ * @param readers see {@link #readerOf}
  */
-public record PartitionSummary(
-        long received, List<String> durables, @Nullable List<String> readers) {
+public record PartitionSummary(long received, List<String> durables, List<String> readers) {
     /** A client that polls, or works on a batch, has no request open in between. */
     private static final Duration POLL_PAUSE_MAX = Duration.ofSeconds(30);
 

@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
@@ -26,9 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The engine's services for a cluster: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
@@ -69,16 +66,6 @@ public final class StreamHosting {
     /** The directory for the server's cluster data. */
     public Path directory() {
         return directory;
-    }
-
-    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#producerSupport}, on any thread. */
-    public void findProducerSupportBy(Supplier<ProducerSupport> support) {
-        stores.findProducerSupportBy(support);
-    }
-
-    /** Sets what tells, on any thread, whether all servers hide the delayed messages of a mirror. */
-    public void findDelayHidingBy(BooleanSupplier hides) {
-        stores.findDelayHidingBy(hides);
     }
 
     /** Sets what creates the coordinator for each start of a stream of the cluster, on the stream's lane. */

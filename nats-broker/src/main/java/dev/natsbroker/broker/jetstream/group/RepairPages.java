@@ -24,7 +24,7 @@ final class RepairPages {
      * A request for a page of a store.
      *
      * @param position the other replica has to have applied the log up to here
-     * @param reservedBytes see {@link ReadAhead.Range}; release 0.8.0 ignores it
+     * @param reservedBytes see {@link ReadAhead.Range}
      */
     record Question(long store, long position, RepairRequest request, int reservedBytes) {}
 

@@ -2,12 +2,9 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
-import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -51,31 +48,6 @@ public final class Catalog {
                 .filter(server -> server.removed() == removed)
                 .map(ServerRecord::name)
                 .collect(Collectors.toSet());
-    }
-
-    /** Whether a server that is online runs a release before 0.5.0, which records no homes or rebalances, and takes over no API requests. */
-    public boolean hasServerWithoutHomes(LivePeers livePeers) {
-        return OlderServers.anyOnlineKeepsNoProducers(livePeers);
-    }
-
-    /** Whether the servers remember the producers of their streams. */
-    public ProducerSupport producerSupport(LivePeers livePeers) {
-        if (OlderServers.anyOnlineKeepsNoProducers(livePeers)) {
-            return ProducerSupport.LACKING;
-        }
-        return OlderServers.anyMayKeepNoProducers(livePeers, servers.values())
-                ? ProducerSupport.UNCERTAIN
-                : ProducerSupport.COMPLETE;
-    }
-
-    /** Whether all servers hide the delayed messages of a mirror. Callable from any thread. */
-    public boolean hidesMirroredDelays(LivePeers livePeers) {
-        return !OlderServers.anyShowsMirroredDelays(livePeers, servers.values());
-    }
-
-    /** Whether the partitions on all servers take the publishes that another server routes to them. */
-    public boolean canRouteToPartitions(LivePeers livePeers) {
-        return !OlderServers.anyOnlineTakesNoRoutedPublishes(livePeers);
     }
 
     /** The groups by their ids. */

@@ -32,9 +32,6 @@ public record RebalanceDecisions(MetaContext meta) {
                 throw refusal("server '" + server + "' " + IMPAIRED + ": see its findings");
             }
         }
-        if (meta.catalog().hasServerWithoutHomes(meta.livePeers())) {
-            throw refusal("a server runs a release before 0.5.0: upgrade all servers first");
-        }
         for (StreamRecord stream : meta.catalog().streams()) {
             if (stream.move() != null) {
                 throw refusal("stream " + stream.key() + " is moving: wait for its end, or cancel the move");

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.move;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sequences deleted from a store that its copy may still have. Written and applied on the lanes of the stores.
@@ -11,10 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param first everything before this sequence is deleted
  * @param bounds the first and the last sequence of each later gap
  * @param next where the next page begins; 0 if this is the last one
- * @param hasErased whether the store may have erased a message since the move began; null if sent by a release up to 0.4.0
+ * @param hasErased whether the store may have erased a message since the move began
  */
-public record GapPage(
-        long first, long[] bounds, long next, @Nullable Boolean hasErased) {
+public record GapPage(long first, long[] bounds, long next, Boolean hasErased) {
 
     private static final int GAPS_MAX = 8 << 10;
     private static final int REMOVALS_MAX = 8 << 10;
@@ -37,7 +35,7 @@ public record GapPage(
         long oldest = store.firstSequence();
         long messages = store.messages();
         long rest = removeFrom(store);
-        if (mayErase && !Boolean.FALSE.equals(hasErased) && store.messages() < messages) {
+        if (mayErase && hasErased && store.messages() < messages) {
             store.eraseRemoved(oldest, store.lastSequence());
         }
         return rest;

@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * A stopped stream's state besides its messages. Written and applied on the lanes of the stores.
@@ -18,10 +17,6 @@ import java.util.Objects;
  * @param producers its producers; empty if it has none
  */
 public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers, byte[] producers) {
-    /** Releases up to 0.4.0 send no producers. */
-    public LastPage {
-        producers = Objects.requireNonNullElse(producers, new byte[0]);
-    }
 
     /**
      * A consumer.

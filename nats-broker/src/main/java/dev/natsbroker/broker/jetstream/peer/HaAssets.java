@@ -9,7 +9,6 @@ import java.util.Map;
  * @param ledConsumers the replicated consumers of the streams that it leads, by the servers that hold them
  */
 public record HaAssets(int max, Map<String, Integer> ledConsumers) {
-    /** Also of a server that runs release 0.4.0. */
     public static final HaAssets NONE = new HaAssets(0, Map.of());
 
     /** Copies the map. */

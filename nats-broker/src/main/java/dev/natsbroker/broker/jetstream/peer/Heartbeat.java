@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param isExtension whether it has joined over a leaf node connection: it leaves the leadership of the meta group to the hub
  * @param replicas its replicas by the names of their groups
  * @param recovery what it knows of rescues and of other clusters
- * @param release its {@link ReleaseNumber}, which is taken from the profile if it sends none
+ * @param release its {@link ReleaseNumber}
  * @param haAssets its limit of replicated streams and consumers, and the consumers that it knows
- * @param run its server id, which is new at each start; empty before version 0.5.0
+ * @param run its server id, which is new at each start
  * @param vitals the state of its disk and its clock
- * @param hears the servers whose heartbeats it gets; empty before version 0.6.0
+ * @param hears the servers whose heartbeats it gets
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -60,14 +60,13 @@ public record Heartbeat(
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
         leads = SortedMaps.copyOf(leads);
-        // Version 0.2.0 sends neither, and its heartbeat has to be read to report it.
+        // The heartbeat of a refused release may lack these, and has to be read to report it.
         replicas = Objects.requireNonNullElse(replicas, Map.of());
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE);
         haAssets = Objects.requireNonNullElse(haAssets, HaAssets.NONE);
         hears = Objects.requireNonNullElse(hears, List.of());
         run = Objects.requireNonNullElse(run, "");
         vitals = Objects.requireNonNullElse(vitals, PeerVitals.UNKNOWN);
-        release = release == 0 ? ReleaseNumber.of(profile).number() : release;
     }
 
     /** Whether one of its replicas lacks messages. */

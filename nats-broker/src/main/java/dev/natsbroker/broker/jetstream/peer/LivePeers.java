@@ -137,7 +137,7 @@ public final class LivePeers {
         return heard == null ? PeerVitals.UNKNOWN : heard.heartbeat.vitals();
     }
 
-    /** Records whose clocks this server finds wrong. Before version 0.6.0, a server does not say so itself. */
+    /** Records whose clocks this server finds wrong. */
     public void noteWrongClocks(Set<String> names) {
         wrongClocks = names;
     }

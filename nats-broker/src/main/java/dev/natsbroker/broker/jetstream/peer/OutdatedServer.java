@@ -8,27 +8,17 @@ package dev.natsbroker.broker.jetstream.peer;
  */
 public record OutdatedServer(String name, ReleaseNumber release) {
 
-    /** Whether this server does not replicate with it; otherwise it only warns. */
-    public boolean isRefused() {
-        return release.isRefused();
-    }
-
     /** What is allowed, and what follows for this server. */
     public String cause() {
         return "Release " + ReleaseNumber.OWN + " supports a mixed cluster only with release "
                 + ReleaseNumber.OWN.previous() + ". "
-                + (isRefused()
-                        ? "While the old server is running, servers of this release do not replicate or vote with any server of an earlier release."
-                        : "Replication with the old server still works, but some features are unavailable until it is upgraded.");
+                + "While the old server is running, servers of this release do not replicate or vote with any server of an earlier release.";
     }
 
     /** How to go on. */
     public String remedy() {
         return "Stop all servers and start all with release " + ReleaseNumber.OWN
-                + ". Alternatively, "
-                + (isRefused()
-                        ? "upgrade the older servers one by one, which causes an outage until a majority is upgraded"
-                        : "upgrade the remaining servers one by one")
+                + ". Alternatively, upgrade the older servers one by one, which causes an outage until a majority is upgraded"
                 + ". Next time, upgrade release by release to avoid this.";
     }
 

@@ -47,18 +47,10 @@ public final class PeerReleases {
         if (before == null || !before.release.equals(release)) {
             updateGate();
         }
-        if (!isGone && !release.equals(reported.put(server, release)) && release.isOutdated()) {
-            report(new OutdatedServer(server, release));
+        if (!isGone && !release.equals(reported.put(server, release)) && release.isRefused()) {
+            log.error("JetStream: " + new OutdatedServer(server, release).describe());
         }
         return gate.admits(server);
-    }
-
-    private void report(OutdatedServer server) {
-        if (server.isRefused()) {
-            log.error("JetStream: " + server.describe());
-        } else {
-            log.warn("JetStream: " + server.describe());
-        }
     }
 
     /**
@@ -101,7 +93,7 @@ public final class PeerReleases {
     /** The running servers that are older than the previous release, by name. */
     public List<OutdatedServer> outdated() {
         return servers.entrySet().stream()
-                .filter(each -> each.getValue().release.isOutdated())
+                .filter(each -> each.getValue().release.isRefused())
                 .map(each -> new OutdatedServer(each.getKey(), each.getValue().release))
                 .toList();
     }
@@ -109,7 +101,6 @@ public final class PeerReleases {
     /** Why no group may be continued without a majority, or null: the servers that seem to be lost may run, and acknowledge messages. */
     public @Nullable String objectionToRescue() {
         return outdated().stream()
-                .filter(OutdatedServer::isRefused)
                 .findFirst()
                 .map(server -> "server '" + server.name() + "' runs release " + server.release()
                         + ", which is too old: upgrade or stop it")

@@ -13,7 +13,7 @@ import dev.natsbroker.broker.vitals.SyncTimes;
  */
 public record PeerVitals(
         long syncMillis, boolean isDiskSlow, boolean isDiskFailing, boolean isClockWrong, long agreedMillis) {
-    /** Those of a server before version 0.6.0, or of one that was not heard. */
+    /** Those of a server that was not heard. */
     public static final PeerVitals UNKNOWN = new PeerVitals(0, false, false, false, 0);
 
     /** Whether another server should lead in its place. */
@@ -26,7 +26,7 @@ public record PeerVitals(
         return leader.isDiskFailing ? !isDiskFailing : isKnownToBeQuick();
     }
 
-    /** Disks that have become slow together are not all reported at the same time, and by older servers never. */
+    /** Disks that have become slow together are not all reported at the same time. */
     private boolean isKnownToBeQuick() {
         return !equals(UNKNOWN) && !isImpaired() && syncMillis < SyncTimes.SLOW.toMillis() / 2;
     }

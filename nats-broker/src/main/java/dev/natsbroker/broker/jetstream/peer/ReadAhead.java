@@ -208,10 +208,6 @@ public final class ReadAhead {
         release(page, content.length);
         largestLength = Math.max(largestLength, content.length);
         measure(page.to - range.from + 1.0, content.length, end < range.to);
-        if (end > range.to) { // release 0.8.0 ignores the end of the range when a stream moves
-            asksAhead = false;
-            dropAll(pages.tailMap(range.from, false));
-        }
         return content;
     }
 

@@ -11,9 +11,9 @@ import java.util.Objects;
  * @param tags its tags
  * @param memoryBytesMax its limit for memory streams
  * @param fileBytesMax its limit for file streams
- * @param importsStores false only from version 0.2.0; always sent, because 0.4.0 takes a server without it for one of that version
- * @param keepsMessages false only from versions before 0.4.0; always sent, because 0.4.0 and 0.5.0 hold features back for a server without it
- * @param keepsProducers whether its streams remember their producers; versions before 0.5.0 do not
+ * @param importsStores sent and stored only for release 0.9, which reads it
+ * @param keepsMessages likewise
+ * @param keepsProducers likewise: that release forgets all producers if a heartbeat lacks it, and admits none if the catalog does
  */
 public record ServerProfile(
         String store,

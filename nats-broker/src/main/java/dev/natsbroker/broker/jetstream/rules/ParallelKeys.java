@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Reads and validates {@value Extensions#PARALLEL_KEYS}: the consumer's {@code max_ack_pending} of 1 counts for each message key, and this many
  * keys may have an unacknowledged message.
  *
- * <p>Design note: the setting relaxes an order instead of adding one. So a server that does not know it, such as nats-server or a leader of
- * release 0.4.0, is slower with such a consumer, but keeps the order.
+ * <p>Design note: the setting relaxes an order instead of adding one. So a server that does not know it, such as nats-server,
+ * is slower with such a consumer, but keeps the order.
  */
 public final class ParallelKeys {
     private ParallelKeys() {}

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.stream;
 
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ProducerKey;
 import dev.natsbroker.broker.jetstream.store.ProducerTable;
@@ -25,9 +24,6 @@ final class ProducerKeys {
     private static final long IDLE_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final long EXPIRY_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** Shorter than an older server needs to catch up and be elected. */
-    private static final long PEERS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private static final byte[] NOTHING = {};
 
     private final StreamContext context;
@@ -39,7 +35,6 @@ final class ProducerKeys {
     private byte[] text = NOTHING;
 
     private int textLength;
-    private long expiredAtNanos;
     private Timers.@Nullable Timer timer;
 
     ProducerKeys(StreamContext context) {
@@ -78,10 +73,7 @@ final class ProducerKeys {
         int subjectsBytes = config.subjects().stream()
                 .mapToInt(subject -> subject.getBytes(StandardCharsets.UTF_8).length)
                 .sum();
-        return !config.noAck()
-                && subjectsBytes > 0
-                && subjectsBytes <= SUBJECTS_BYTES_MAX
-                && context.host().producerSupport() == ProducerSupport.COMPLETE;
+        return !config.noAck() && subjectsBytes > 0 && subjectsBytes <= SUBJECTS_BYTES_MAX;
     }
 
     private void derive(IncomingMessage message) {
@@ -112,28 +104,15 @@ final class ProducerKeys {
     void start() {
         stop();
         table.resume();
-        expiredAtNanos = context.services().clock().nanoTime() - EXPIRY_INTERVAL_NANOS;
         review();
     }
 
-    /**
-     * An older server would neither follow the table nor, as the leader, keep it, so all producers are forgotten once there is one. The secret stays,
-     * to recognize and refuse their repeats.
-     */
     private void review() {
         if (!table.hasSecret() || context.store().hasFailed()) {
             return;
         }
-        if (!table.isEmpty() && context.host().producerSupport() == ProducerSupport.LACKING) {
-            table.reset(table.secret());
-        }
-        long now = context.services().clock().nanoTime();
-        if (now - expiredAtNanos >= EXPIRY_INTERVAL_NANOS) {
-            expiredAtNanos = now;
-            table.expire(now, IDLE_NANOS);
-        }
-        long interval = context.host().isReplicated() ? PEERS_INTERVAL_NANOS : EXPIRY_INTERVAL_NANOS;
-        timer = context.services().lane().timers().after(interval, this::review);
+        table.expire(context.services().clock().nanoTime(), IDLE_NANOS);
+        timer = context.services().lane().timers().after(EXPIRY_INTERVAL_NANOS, this::review);
     }
 
     /** Cancels the timer. */

@@ -70,18 +70,10 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
     }
 
     private void outdated(OutdatedServer server) {
-        Finding finding = Affected.server(server.name())
-                .finding(
-                        server.isRefused() ? FindingSeverity.PROBLEM : FindingSeverity.WARNING,
-                        FindingKind.SERVER_TOO_OLD,
-                        "runs release " + server.release())
+        inspection.addImpairment(Affected.server(server.name())
+                .problem(FindingKind.SERVER_TOO_OLD, "runs release " + server.release())
                 .because(server.cause())
-                .remedy(server.remedy());
-        if (server.isRefused()) {
-            inspection.addImpairment(finding);
-        } else {
-            inspection.add(finding);
-        }
+                .remedy(server.remedy()));
     }
 
     /** A refused server counts as offline, although it runs. */

@@ -24,10 +24,7 @@ public enum FindingKind {
             "a leaf node connection [keeps breaking](#links-that-keep-breaking)",
             "a route or gateway keeps breaking"),
     INTERNAL_ERROR("servers", "recent [refusals](refusals.md)", ""),
-    SERVER_TOO_OLD(
-            "servers",
-            "a server runs [an old release](../upgrading.md#skipping-a-release)",
-            "the release is too old for replication"),
+    SERVER_TOO_OLD("servers", "", "a server is [older than the previous release](../upgrading.md#skipping-a-release)"),
     SERVER_MISSING("servers", "", "a peer is down, or this server is [cut off](#a-server-that-is-cut-off) from it"),
     SERVER_REMOVED("servers", "a removed server still runs", ""),
     GATEWAY_MISSING("servers", "", "a peer is down, or this server is [cut off](#a-server-that-is-cut-off) from it"),

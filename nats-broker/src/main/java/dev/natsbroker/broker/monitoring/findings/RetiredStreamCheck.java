@@ -38,9 +38,7 @@ record RetiredStreamCheck(Inspection inspection, PartitionedStream stream, List<
     private boolean readsNoPartition(LedStream.LedConsumer consumer) {
         String reader = PartitionSummary.readerOf(consumer.config(), consumer.progress());
         return reader != null
-                && partitions.stream()
-                        .map(PartitionSummary::readers)
-                        .allMatch(readers -> readers != null && !readers.contains(reader));
+                && partitions.stream().map(PartitionSummary::readers).noneMatch(readers -> readers.contains(reader));
     }
 
     private void report(String consumer) {

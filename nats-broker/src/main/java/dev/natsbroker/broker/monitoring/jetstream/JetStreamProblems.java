@@ -82,10 +82,9 @@ public final class JetStreamProblems {
         if (cluster == null) {
             return List.of();
         }
-        for (OutdatedServer server : cluster.outdatedServers()) {
-            if (server.isRefused()) {
-                return List.of(JetStreamProblem.ofServer("JetStream: " + server.describe(), ""));
-            }
+        if (!cluster.outdatedServers().isEmpty()) {
+            OutdatedServer server = cluster.outdatedServers().get(0);
+            return List.of(JetStreamProblem.ofServer("JetStream: " + server.describe(), ""));
         }
         String ofMeta = cluster.metaProblem();
         if (ofMeta != null) {

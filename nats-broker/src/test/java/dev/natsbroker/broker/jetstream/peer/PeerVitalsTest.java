@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class PeerVitalsTest {
     @Test
-    void shouldPreferAnOlderServerToAFailingDiskButNotToASlowOne() {
+    void shouldPreferAnUnknownServerToAFailingDiskButNotToASlowOne() {
         PeerVitals slow = new PeerVitals(1_500, true, false, false, 1);
         PeerVitals failing = new PeerVitals(1, false, true, false, 1);
 

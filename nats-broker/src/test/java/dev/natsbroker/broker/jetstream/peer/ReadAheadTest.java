@@ -103,15 +103,6 @@ class ReadAheadTest {
     }
 
     @Test
-    void shouldFallBackToSinglePagesFromAServerThatIgnoresTheRange() {
-        line.ignoresEnd = true;
-
-        copy(1_000, sequence -> 10_000);
-
-        assertThat(line.sentBytes).isLessThan(11_000_000);
-    }
-
-    @Test
     void shouldReachTheEndOfAStreamThatGrows() {
         line.addedPerSecond = 1_000;
 
@@ -168,7 +159,6 @@ class ReadAheadTest {
         long addedPerSecond;
         LongToIntFunction sizes = sequence -> 100_000;
         LongPredicate rejectsAhead = request -> false;
-        boolean ignoresEnd;
         long now;
         long sentBytes;
         long untakenBytes;
@@ -185,7 +175,7 @@ class ReadAheadTest {
             long last = messages + addedPerSecond * now / (1_000 * MILLISECOND);
             long end = range.from() - 1;
             int length = 0;
-            while (length < range.bytesMax() && end < (ignoresEnd ? last : Math.min(last, range.to()))) {
+            while (length < range.bytesMax() && end < Math.min(last, range.to())) {
                 length += sizes.applyAsInt(++end);
             }
             byte[] page = ByteBuffer.allocate(Math.max(length, 3 * Long.BYTES))

@@ -19,23 +19,17 @@ class ReleaseNumberTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2,0.2", "6,0.6", "999,number 999", "-1,number -1"})
+    @CsvSource({"0,0.4 or earlier", "2,0.2", "6,0.6", "999,number 999", "-1,number -1"})
     void shouldNameOnlyTheReleasesThatItKnows(int number, String name) {
         assertThat(new ReleaseNumber(number)).hasToString(name);
     }
 
     @Test
-    void shouldShowAllCapabilitiesToServersThatKnowNoReleaseNumber() {
-        byte[] profile = Codec.encode(new ServerProfile("store", "C", List.of(), 1, 1));
+    void shouldSendAndStoreTheCapabilitiesThatThePreviousReleaseReads() {
+        ServerProfile profile = new ServerProfile("store", "C", List.of(), 1, 1);
 
-        assertThat(new String(profile, UTF_8)).contains("\"importsStores\":true", "\"keepsMessages\":true");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false,false,2", "true,false,3", "true,true,4"})
-    void shouldTellAReleaseThatSendsNoNumberByItsProfile(boolean importsStores, boolean keepsMessages, int number) {
-        ServerProfile profile = new ServerProfile("store", "C", List.of(), 1, 1, importsStores, keepsMessages, false);
-
-        assertThat(ReleaseNumber.of(profile)).isEqualTo(new ReleaseNumber(number));
+        assertThat(List.of(Codec.encode(profile), Codec.encode(new ServerRecord("S1", profile))))
+                .allSatisfy(json -> assertThat(new String(json, UTF_8))
+                        .contains("\"importsStores\":true", "\"keepsMessages\":true", "\"keepsProducers\":true"));
     }
 }

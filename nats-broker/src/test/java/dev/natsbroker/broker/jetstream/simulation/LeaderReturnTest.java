@@ -76,20 +76,14 @@ class LeaderReturnTest {
     }
 
     @Test
-    void shouldNotReturnWhileTurnedOffOrBesideAnOlderServer() {
+    void shouldNotReturnWhileTurnedOff() {
         SpreadStreams streams = even(Seeds.or(1));
         streams.world.returnsLeaders = false;
         streams.restart("S1");
         streams.world.runFor(Duration.ofSeconds(60));
         assertThat(streams.ledBy("S1")).isZero();
 
-        OldServer old = OldServer.start(streams.world, "OLD", OldServer.WITHOUT_PRODUCERS);
-        streams.world.runFor(Duration.ofSeconds(1));
         streams.world.returnsLeaders = true;
-        streams.world.runFor(Duration.ofSeconds(60));
-        assertThat(streams.ledBy("S1")).isZero();
-
-        old.kill();
         streams.awaitEvenLeaders();
     }
 

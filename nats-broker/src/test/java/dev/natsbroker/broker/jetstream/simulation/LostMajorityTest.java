@@ -606,7 +606,7 @@ class LostMajorityTest {
         kill(servers.get(1), servers.get(2));
         OldServer.start(world, "older", OldServer.RELEASE_2);
 
-        assertThatThrownBy(() -> rescueStream(true)).hasMessageContaining("server 'older' runs release 0.2");
+        assertThatThrownBy(() -> rescueStream(true)).hasMessageContaining("server 'older' runs release 0.4 or earlier");
     }
 
     @Test
@@ -616,7 +616,7 @@ class LostMajorityTest {
         OldServer.start(world, "S2", OldServer.RELEASE_2);
         world.runFor(Duration.ofSeconds(5));
 
-        assertThatThrownBy(() -> rescueMeta("S1", 1)).hasMessageContaining("server 'S2' runs release 0.2");
+        assertThatThrownBy(() -> rescueMeta("S1", 1)).hasMessageContaining("server 'S2' runs release 0.4 or earlier");
     }
 
     @Test
@@ -629,7 +629,7 @@ class LostMajorityTest {
         OldServer.start(world, "older", OldServer.RELEASE_2);
         world.runFor(Duration.ofSeconds(5));
 
-        assertThat(linesOf("S1", "server 'older' runs release 0.2")).hasSize(1);
+        assertThat(linesOf("S1", "server 'older' runs release 0.4 or earlier")).hasSize(1);
         assertThat(world.servers.get("S1").figures().metaProblem()).isNull();
     }
 

@@ -11,12 +11,6 @@ final class OldServer {
 
     static final String RELEASE_2 = """
             {"profile":{"store":"1","cluster":"C","tags":[]},"backs":"","leads":{},"presence":"STAYING"}""";
-    private static final String RELEASE_3 = RELEASE_2.replace("[]}", "[],\"importsStores\":true},\"replicas\":{}");
-    static final String RELEASE_4 = RELEASE_3.replace("true", "true,\"keepsMessages\":true");
-
-    /** The profile of 0.4.0 under a number that is not refused, so that it reaches the guards for such a server. */
-    static final String WITHOUT_PRODUCERS =
-            RELEASE_4.replace("true}", "true},\"release\":" + (ReleaseNumber.OWN.number() - 2));
 
     private final World world;
     private final SimulatedServer sender;
@@ -35,17 +29,7 @@ final class OldServer {
     }
 
     static OldServer start(World world, String name, ReleaseNumber release) {
-        return start(world, name, heartbeatOf(release));
-    }
-
-    /** Releases up to 0.4.0 send no number. */
-    private static String heartbeatOf(ReleaseNumber release) {
-        return switch (release.number()) {
-            case 2 -> RELEASE_2;
-            case 3 -> RELEASE_3;
-            case 4 -> RELEASE_4;
-            default -> RELEASE_4.replace("true}", "true,\"keepsProducers\":true},\"release\":" + release.number());
-        };
+        return start(world, name, RELEASE_2.replace("[]}", "[]},\"release\":" + release.number()));
     }
 
     private void beat() {

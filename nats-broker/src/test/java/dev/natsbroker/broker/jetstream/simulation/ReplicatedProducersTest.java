@@ -162,26 +162,6 @@ class ReplicatedProducersTest {
             assertRemembers(20);
         }
 
-        @Test
-        void shouldPromiseNothingFromTheArrivalOfAnOlderServerUntilItIsUpgraded() {
-            publish(1, 2);
-            SimulatedDisk disk = kill("S3");
-
-            OldServer old = OldServer.start(world, "S3", OldServer.WITHOUT_PRODUCERS);
-            world.runFor(Duration.ofSeconds(5));
-            assertThat(send(producer.reply(2, 0, REPEAT))).contains("11003");
-            assertThat(send(producer.reply(3, 0, 0))).contains("\"seq\":5").doesNotContain("ordered");
-            old.kill();
-            world.runFor(CHECKPOINTED);
-            assertThat(send(producer.open())).as("while it is down").doesNotContain("ordered");
-
-            cluster.start("S3", disk);
-            cluster.awaitHealth();
-            lead("S3");
-            assertThat(send(producer.reply(3, 0, REPEAT))).contains("11003");
-            assertThat(send(producer.reply(4, 0, 0))).contains("\"seq\":7,\"ordered\":true");
-        }
-
         /** As one of release 0.4.0, the leader logs nothing about producers. */
         @ParameterizedTest
         @ValueSource(strings = {"publish", "purge", "restart"})

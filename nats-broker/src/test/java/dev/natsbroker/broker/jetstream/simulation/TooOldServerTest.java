@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.jetstream.peer.OutdatedServer;
 import dev.natsbroker.broker.jetstream.peer.ReleaseNumber;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.runtime.Seeded;
@@ -23,8 +22,7 @@ class TooOldServerTest {
 
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final ReleaseNumber PREVIOUS = new ReleaseNumber(ReleaseNumber.OWN.number() - 1);
-    private static final ReleaseNumber OUTDATED = new ReleaseNumber(ReleaseNumber.OWN.number() - 2);
-    private static final ReleaseNumber REFUSED = new ReleaseNumber(ReleaseNumber.OWN.number() - 3);
+    private static final ReleaseNumber REFUSED = new ReleaseNumber(ReleaseNumber.OWN.number() - 2);
 
     private final ClusterSimulation cluster = new ClusterSimulation(Seeds.or(1), List.of(3));
     private final World world = cluster.world;
@@ -58,7 +56,7 @@ class TooOldServerTest {
     }
 
     @Test
-    void shouldRefuseAServerThreeReleasesBehindAndSayHowToGoOn() {
+    void shouldRefuseAServerTwoReleasesBehindAndSayHowToGoOn() {
         cluster.found();
 
         OldServer.start(world, "old", REFUSED);
@@ -120,24 +118,6 @@ class TooOldServerTest {
 
         assertThat(linesOf("S1", "belongs to cluster")).isEmpty();
         assertThat(healthOf("S1")).singleElement().asString().contains("too old");
-    }
-
-    @Test
-    void shouldOnlyWarnOfAServerTwoReleasesBehind() {
-        cluster.found();
-
-        OldServer.start(world, "old", OUTDATED);
-        world.runFor(LONG);
-
-        assertThat(linesOf("S1", "server 'old' runs release " + OUTDATED))
-                .singleElement()
-                .asString()
-                .contains("WARN");
-        assertThat(world.servers.get("S1").figures().outdatedServers())
-                .extracting(OutdatedServer::name)
-                .containsExactly("old");
-        assertThat(healthOf("S1")).isEmpty();
-        assertThat(onlineAt("S1")).contains("old");
     }
 
     @Test

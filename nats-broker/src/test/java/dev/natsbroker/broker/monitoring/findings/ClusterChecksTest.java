@@ -11,15 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterChecksTest {
 
-    @ParameterizedTest
-    @CsvSource({"3, PROBLEM", "2, WARNING"})
-    void shouldFindAServerThatIsTooOldAndNotCallItDown(int releasesBehind, FindingSeverity severity) {
-        int release = ReleaseNumber.OWN.number() - releasesBehind;
+    @Test
+    void shouldFindAServerThatIsTooOldAndNotCallItDown() {
+        int release = ReleaseNumber.OWN.number() - 2;
         try (MonitoredBroker broker = MonitoredBroker.start()) {
             Inspection inspection = new Inspection(broker.view(), "");
             ClusterFigures cluster =
@@ -39,7 +36,7 @@ class ClusterChecksTest {
                     .singleElement()
                     .satisfies(finding -> {
                         assertThat(finding.kind()).isEqualTo(FindingKind.SERVER_TOO_OLD);
-                        assertThat(finding.severity()).isEqualTo(severity);
+                        assertThat(finding.severity()).isEqualTo(FindingSeverity.PROBLEM);
                         assertThat(finding.title()).isEqualTo("Server old runs release 0." + release);
                         assertThat(finding.remedy()).contains("Stop all servers", "release by release");
                     });

@@ -12,7 +12,7 @@ import java.util.List;
  * <pre>
  *   | position u64 | end u64 | deleted | unknown | lost | item | item | …          item: | length u32 | bytes |
  *
- *   DESCRIPTION   the configuration, the note, and the producers (not from releases up to 0.4.0)
+ *   DESCRIPTION   the configuration, the note, and the producers
  *   CONSUMERS     for each one four items: id u32, name, configuration, snapshot
  *   IDS           for each one an item: sequence u64 | date i64 | id
  *   MESSAGES      for each one an item: its record

@@ -148,7 +148,7 @@ public final class StoreRepair {
         if (page.unknown.count() == 0) {
             metadata.description().replace(page.items.get(0), page.position());
             metadata.extras().take(page.items.get(1));
-            metadata.producers().table().restore(page.items.size() > 2 ? page.items.get(2) : new byte[0]);
+            metadata.producers().table().restore(page.items.get(2));
             context.missing().remove(RepairPart.DESCRIPTION, 1, 1);
         }
     }

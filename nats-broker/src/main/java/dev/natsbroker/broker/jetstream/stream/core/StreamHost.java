@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.ProducerSupport;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -147,16 +146,6 @@ public interface StreamHost {
     /** A random source that no client can predict. */
     default RandomGenerator secrets() {
         return new SecureRandom();
-    }
-
-    /** Whether the servers of the cluster remember producers. */
-    default ProducerSupport producerSupport() {
-        return ProducerSupport.COMPLETE;
-    }
-
-    /** Whether every server that may become the leader of this mirror hides delayed messages from its consumers. */
-    default boolean hidesMirroredDelays() {
-        return true;
     }
 
     /** Whether the servers find the partitions of publishes. */

@@ -188,8 +188,6 @@ final class MirrorLink extends OriginLink {
         stripHeaders(incoming);
         incoming.rollup(IncomingMessage.Rollup.of(incoming.headers()));
         transforms.apply(incoming.message(), context.services().random());
-        boolean isSkipped =
-                DelayedCopies.isOne(incoming.headers()) && !context.host().hidesMirroredDelays();
         DelayedCopies.toStored(incoming);
         StreamHost.Rejection noSpace = spaceFor(incoming.message());
         if (noSpace != null) {
@@ -198,11 +196,7 @@ final class MirrorLink extends OriginLink {
         }
         try {
             origin.copying(sequence, delivery.timeNanos());
-            if (isSkipped) {
-                delays.skip(sequence, delivery.timeNanos());
-            } else {
-                ingest.mirror(sequence, delivery.timeNanos(), incoming);
-            }
+            ingest.mirror(sequence, delivery.timeNanos(), incoming);
         } catch (StoreFullException e) {
             return false;
         }

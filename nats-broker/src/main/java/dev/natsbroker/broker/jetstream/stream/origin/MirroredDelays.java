@@ -34,12 +34,6 @@ final class MirroredDelays {
         return DelayedCopies.isOne(headers) && !context.store().has(sequence);
     }
 
-    /** Passes a waiting message as release 0.7.0 does. The mirror gets it when it is due. */
-    void skip(long sequence, long timeNanos) {
-        context.store().skipTo(sequence, timeNanos);
-        commit.advanced(sequence);
-    }
-
     void remove(EndedDelays.Range range) {
         context.services()
                 .work()
