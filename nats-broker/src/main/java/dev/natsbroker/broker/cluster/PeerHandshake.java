@@ -103,16 +103,9 @@ public final class PeerHandshake {
         return Math.max(number("proto"), number("protocol")) >= TRACING_LEVEL && is("headers");
     }
 
-    /**
-     * What the server knows of retries.
-     *
-     * @param knowsMark whether it knows their mark even if it does not count them
-     */
-    public QueueRetry queueRetry(boolean knowsMark) {
-        if (is(COUNTS_RETRIES)) {
-            return QueueRetry.COUNTED;
-        }
-        return knowsMark ? QueueRetry.MARKED : QueueRetry.UNKNOWN;
+    /** What the server knows of retries. */
+    public QueueRetry queueRetry() {
+        return is(COUNTS_RETRIES) ? QueueRetry.COUNTED : QueueRetry.UNKNOWN;
     }
 
     /** Whether the server says that it runs this implementation. */

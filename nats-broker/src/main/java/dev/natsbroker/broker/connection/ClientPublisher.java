@@ -138,7 +138,7 @@ final class ClientPublisher {
         }
     }
 
-    /** A nats-server or 0.4.0 behind a route or gateway would pass a larger message on to a leaf node, which closes its connection for it. */
+    /** A nats-server behind a route or gateway would pass a larger message on to a leaf node, which closes its connection for it. */
     private boolean hasSpace(Message enlarged) {
         return enlarged.bodyLength() <= connection.settings().maxPayload()
                 || !connection.settings().hasRoutesOrGateways();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param serversMax how many that cluster can have, judging by its connected and configured servers
  */
 public record LeafOrigin(String cluster, int servers, int serversMax) {
-    /** The header of the request. Releases up to 0.8.0 neither set nor read it. */
+    /** The header of the request. */
     public static final String HEADER = "Broker-Leaf-Origin";
 
     private static final Pattern VALUE = Pattern.compile("([1-9]\\d{0,5}) ([1-9]\\d{0,5}) (.+)");

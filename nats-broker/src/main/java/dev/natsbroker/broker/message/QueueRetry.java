@@ -10,11 +10,11 @@ import java.util.Arrays;
  * reserved name, a client cannot forge it. The hops are limited, because members that refuse a message remain announced.
  */
 public enum QueueRetry {
-    /** It would take a retry for a new message: nats-server, and a gateway up to 0.6.0. */
+    /** It would take a retry for a new message: nats-server. */
     UNKNOWN(1),
     /**
-     * It knows the mark, but forgets the hops: a route or leaf node up to 0.6.0. Its retries count as having made all hops that may lead to such
-     * a server, so they cannot circle through it.
+     * It knows the mark, but invites no returns: a hub at which this leaf node may only respond. Its retries count as having made all hops that
+     * may lead to such a server, so they cannot circle through it.
      */
     MARKED(6),
     /** It counts the hops, and keeps the mark on all its connections. */

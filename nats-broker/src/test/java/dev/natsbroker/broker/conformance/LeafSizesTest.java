@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Sizes on a leaf node connection whose other side announces no exact limit, as nats-server and 0.4.0 do. */
+/** Sizes on a leaf node connection whose other side announces no exact limit, as nats-server does. */
 class LeafSizesTest {
     private static final String FULL = "x".repeat(1024);
     private static final String ENCODED = "{\"type\":\"io.nats.jetstream.api.v1.stream_msg_get_response\"" + FULL;

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReturnedMessagesTest {
     enum Release {
         NATS_SERVER(""),
-        PREVIOUS(",\"go\":\"java17\""),
         CURRENT(",\"counts_retries\":true");
 
         private final String fields;
@@ -48,7 +47,7 @@ class ReturnedMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, 0", "CURRENT, 11", "PREVIOUS, 0"})
+    @CsvSource({"CURRENT, 0", "CURRENT, 11"})
     void shouldReturnItWithOneMoreHop(Release release, int hops) {
         try (RoutePeer peer = RoutePeer.join(server, "B", release.fields)) {
             peer.send("RS+ A work q 1\r\n" + job(hops) + "\r\nhi\r\n").expectUntilPong(job(hops + 1), "hi");
@@ -56,7 +55,7 @@ class ReturnedMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, 12", "PREVIOUS, 1", "NATS_SERVER, 0"})
+    @CsvSource({"CURRENT, 12", "NATS_SERVER, 0"})
     void shouldNotLetItCircle(Release release, int hops) {
         try (RoutePeer peer = RoutePeer.join(server, "B", release.fields)) {
             peer.send("RS+ A work q 1\r\n" + job(hops) + "\r\nhi\r\n").expectUntilPong();
@@ -64,7 +63,7 @@ class ReturnedMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, 12", "PREVIOUS, 1"})
+    @CsvSource("CURRENT, 12")
     void shouldNotLetItCircleThroughAThirdServer(Release release, int hops) {
         try (RoutePeer peer = RoutePeer.join(server, "B", release.fields);
                 RoutePeer third = RoutePeer.join(server, "C", release.fields)) {
@@ -94,7 +93,7 @@ class ReturnedMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, 1, true", "PREVIOUS, 1, true", "CURRENT, 2, false"})
+    @CsvSource({"CURRENT, 1, true", "CURRENT, 2, false"})
     void shouldGiveAFleetWhatHasNotLeftTheCluster(Release release, int hops, boolean isGiven) {
         try (RoutePeer peer = RoutePeer.join(server, "B", release.fields);
                 LeafPeer site = leaf(server, "a", ",\"cluster\":\"fleet\"")) {
@@ -121,6 +120,21 @@ class ReturnedMessagesTest {
     void shouldNotInviteALeafNodeThatMayOnlyRespond(String user, boolean isInvited) {
         try (LeafPeer leaf = leaf(server, user, Release.CURRENT.fields)) {
             assertThat(leaf.bound().has("counts_retries")).isEqualTo(isInvited);
+        }
+    }
+
+    @Test
+    void shouldTellARetryFromAHubThatInvitesNoReturns() {
+        try (ScriptedHub port = new ScriptedHub();
+                TestServer leaf = TestServer.start("leafnodes { " + port.remote("") + " }");
+                LeafPeer hub = port.admit(",\"go\":\"java17\"");
+                RawClient client = leaf.connect()) {
+            client.send("SUB work 1\r\nSUB work q 2\r\n").expectSilenceUntilPong();
+
+            hub.send("LMSG work | q q 2\r\nhi\r\n").sync();
+
+            client.expect("MSG work 2 2\r\nhi\r\n");
+            client.expectSilenceUntilPong();
         }
     }
 

@@ -136,7 +136,7 @@ final class InboundGateway extends Gateway {
             return;
         }
         peer = said;
-        queueRetry = said.queueRetry(false);
+        queueRetry = said.queueRetry();
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways.joined(this, name, said.texts("gateway_urls"));
         introduceAgain(); // a server may have joined during the handshake

@@ -89,7 +89,7 @@ final class OutboundGateway extends Gateway {
                                     + " does not offer gateway_iom, and receives only the subjects that it announces: update its servers");
         }
         takesHeaders = said.is("headers");
-        queueRetry = said.queueRetry(false);
+        queueRetry = said.queueRetry();
         peer = said;
         ServerLogin login = cluster.url().login() == null
                 ? gateways.options().login()

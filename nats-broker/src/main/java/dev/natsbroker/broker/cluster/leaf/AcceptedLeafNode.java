@@ -313,7 +313,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         return hasSpace(verified) ? verified : super.withSender(message, router);
     }
 
-    /** A nats-server or 0.4.0 behind a route or gateway would pass a larger message on to a leaf node, which closes its connection for it. */
+    /** A nats-server behind a route or gateway would pass a larger message on to a leaf node, which closes its connection for it. */
     private boolean hasSpace(Message enlarged) {
         return enlarged.bodyLength() <= nodes.maxPayload() || !nodes.hasRoutesOrGateways();
     }

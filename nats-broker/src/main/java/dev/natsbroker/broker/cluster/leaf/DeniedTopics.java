@@ -28,7 +28,6 @@ final class DeniedTopics {
     /** No filter matches its topic. */
     private static final byte[] UNWANTED = bytes("$MQTT.msgs.$MQTT.denied");
 
-    /** Up to 0.6.0, a server takes this error for a limit of the stream. */
     private static final byte[] REFUSAL = bytes(
             "{\"error\":{\"code\":403,\"err_code\":10077,\"description\":\"the leaf node connection to the stream denies this topic\"}}");
 

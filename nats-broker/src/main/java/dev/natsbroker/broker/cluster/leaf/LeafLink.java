@@ -80,7 +80,7 @@ final class LeafLink implements LinkedSink {
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
-        this.queueRetry = peer.info().queueRetry(!peer.isNatsServer());
+        this.queueRetry = peer.queueRetry();
         this.limits = new RemoteLimits(peer.info(), node.nodes.learnedLimits().of(peer), node.maxControlLine());
         this.deniedReads = new DeniedReads(peer.rules().user(), node.connection()::logWarning);
         this.announced = new LeafInterest(peer, link, this::counts, importGroup());
@@ -157,8 +157,8 @@ final class LeafLink implements LinkedSink {
     }
 
     /**
-     * Only routes carry the origin, so a retry that has been outside the cluster may be from any leaf node. Release 0.6.0 returns nothing, and its
-     * mark does not tell the hops.
+     * Only routes carry the origin, so a retry that has been outside the cluster may be from any leaf node. A hub that invites no returns is exempt:
+     * its mark does not tell the hops.
      */
     private static boolean mayHaveLostOrigin(MessageSource from) {
         return from.retryHops() > (from.kind() == ConnectionKind.ROUTE || from.isHub() ? 1 : 0)
@@ -353,7 +353,7 @@ final class LeafLink implements LinkedSink {
 
     // ---- inbound ----
 
-    /** nats-server, and releases up to 0.6.0, leave denied topics to their hub. */
+    /** nats-server leaves denied topics to its hub. */
     void filtered(Message message) {
         if (!peer.isHub() && (peer.rules().sharesJetStream() || !peer.info().is("jetstream"))) {
             refuseWrite(message, peer.rules().in());

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.message.QueueRetry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,8 +80,12 @@ record LeafPeer(
                 : null;
     }
 
-    /** Up to 0.6.0, only the limits in a CONNECT tell this implementation from nats-server. */
+    /** A server of this implementation knows the mark of a retry, even if it invites no returns. */
+    QueueRetry queueRetry() {
+        return info.isJava() && !info.is(PeerHandshake.COUNTS_RETRIES) ? QueueRetry.MARKED : info.queueRetry();
+    }
+
     boolean isNatsServer() {
-        return !info.isJava() && info.number(RemoteLimits.LINE_FIELD) <= 0;
+        return !info.isJava();
     }
 }

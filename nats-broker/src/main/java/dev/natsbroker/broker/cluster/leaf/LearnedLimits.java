@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The payload limits that other servers have revealed only by closing a connection: nats-server and 0.4.0 announce neither that of an account
+ * The payload limits that other servers have revealed only by closing a connection: nats-server announces neither that of an account
  * or user, nor their own as a leaf node. Without this, a dead letter or a source would close each new connection too. A limit is forgotten
  * when that server restarts, or this one reloads its configuration. Thread-safe.
  */

@@ -11,10 +11,10 @@ import dev.natsbroker.broker.message.ServerHeaders;
  *
  * @param bytes for headers and payload: the smallest {@code max_payload} of the server, the account and the user
  * @param encodedBytes for {@link EncodedMessages}, which may exceed the limit of the server, but not that of the account or the user
- * @param hasAllowance whether what servers add to a message may exceed it; not so for nats-server and 0.4.0
+ * @param hasAllowance whether what servers add to a message may exceed it; not so for nats-server
  */
 record PayloadLimit(int bytes, int encodedBytes, boolean hasAllowance) {
-    /** A leaf node of nats-server or 0.4.0 names no limit, and may have any. */
+    /** A leaf node of nats-server names no limit, and may have any. */
     static final PayloadLimit UNKNOWN = exactly(Integer.MAX_VALUE);
 
     private static final String BYTES_FIELD = "max_payload";

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the other side of a leaf node connection accepts. Thread-safe. */
 final class RemoteLimits {
-    static final String LINE_FIELD = "max_leaf_line";
+    private static final String LINE_FIELD = "max_leaf_line";
 
     private final int lineMax;
 

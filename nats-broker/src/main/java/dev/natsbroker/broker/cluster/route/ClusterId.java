@@ -2,7 +2,6 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,6 @@ final class ClusterId {
     private static final String FIELD = "jvm_cluster_id";
 
     private volatile String oldest;
-    private volatile boolean hasPeerWithout;
     private volatile boolean awaitsPeer;
 
     /** @param awaitsPeer whether the server has routes to others, whose id it is about to adopt */
@@ -22,16 +20,10 @@ final class ClusterId {
         this.oldest = "%012x%s".formatted(started.toEpochMilli(), random);
     }
 
-    /**
-     * The id on which the connected servers agree; empty while one of release 0.4.0 or earlier is among them, and null while it awaits its
-     * first peer. Any thread.
-     */
+    /** The id on which the connected servers agree; null while it awaits its first peer. Any thread. */
     @Nullable
     String text() {
-        if (awaitsPeer) {
-            return null;
-        }
-        return hasPeerWithout ? "" : oldest;
+        return awaitsPeer ? null : oldest;
     }
 
     void stopWaiting() {
@@ -47,14 +39,6 @@ final class ClusterId {
             oldest = other;
         }
         return isOlder;
-    }
-
-    void connectedTo(List<ClusterPeer> peers) {
-        hasPeerWithout = peers.stream()
-                .map(ClusterPeer::info)
-                .anyMatch(info -> info.is(RouteChecks.IMPORT_GROUP_FIELD)
-                        && info.text(FIELD).isEmpty());
-        stopWaiting();
     }
 
     PeerHandshake addTo(PeerHandshake info) {

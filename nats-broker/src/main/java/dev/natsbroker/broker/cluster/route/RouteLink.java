@@ -71,7 +71,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         this.arrivedQueues = route.connection().queues();
         this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, arrivedQueues);
         PeerHandshake said = route.peer();
-        this.queueRetry = said == null ? QueueRetry.UNKNOWN : said.queueRetry(said.isJava());
+        this.queueRetry = said == null ? QueueRetry.UNKNOWN : said.queueRetry();
         this.leavesMappedGroups = said != null && said.is(RouteChecks.IMPORT_GROUP_FIELD);
         this.verifiesSenders = said != null && said.is(PeerHandshake.VERIFIES_SENDERS);
         this.takesPacks = said != null && said.is(PeerHandshake.TAKES_PACKS);

@@ -260,7 +260,7 @@ public final class Routes implements AutoCloseable {
         if (id.adopt(said)) {
             peers.broadcastExcept(said.serverId(), introduction());
         }
-        id.connectedTo(peers.all());
+        id.stopWaiting();
         if (!Objects.equals(id.text(), before)) {
             events.clusterIdChanged();
         }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the consumer of a shared subscription through its queue group, while a server of release 0.3.0 or a nats-server leads the stream: those
- * reject pull requests to a push consumer. Owned by an event loop.
+ * Reads the consumer of a shared subscription through its queue group, while a nats-server leads the stream: it
+ * rejects pull requests to a push consumer. Owned by an event loop.
  */
 public final class LegacyPushes {
     private final InternalClient client;

@@ -1,4 +1,4 @@
-/** The sessions and retained messages that nats-server has stored, and what MQTT does for servers of release 0.3.0. */
+/** The sessions and retained messages that nats-server has stored, and what MQTT does beside such a server. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.mqtt.legacy;

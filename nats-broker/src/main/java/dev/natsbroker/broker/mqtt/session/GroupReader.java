@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the consumer of a shared subscription for messages, with one pull request at a time.
  *
- * <p>That consumer is a push consumer, so that servers of release 0.3.0 can have members too. Where it rejects pull requests, the reader
+ * <p>That consumer is a push consumer, as in existing stores. Where its server rejects pull requests, the reader
  * takes {@link LegacyPushes} until one is accepted.
  */
 final class GroupReader {

@@ -124,7 +124,7 @@ final class SessionLease {
     }
 
     private CompletableFuture<Void> write() {
-        return record.write(state, sessions.peers().includeOlderRelease())
+        return record.write(state)
                 .thenRun(() -> sessions.quota().note(key, state.outlivesConnection(), state.filterCount()));
     }
 

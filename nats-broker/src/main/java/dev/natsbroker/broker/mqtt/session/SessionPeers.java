@@ -26,7 +26,7 @@ final class SessionPeers {
     /** The name of every owner that is a nats-server; none of ours has a blank in its name. */
     private static final String NATS_SERVER = "a nats-server";
 
-    /** The user who takes a session over; release 0.3.0 names none. */
+    /** The user who takes a session over. */
     private static final String USER = "Nmqtt-User";
 
     private final SessionOwner self;
@@ -38,7 +38,7 @@ final class SessionPeers {
         this.self = self;
         this.hasOthers = hasOthers;
         this.prefix = "$MQTT.server." + ShortHash.of(domain.sessionPrefix()) + '.';
-        this.legacy = new LegacyPeers(account, prefix);
+        this.legacy = new LegacyPeers(account);
     }
 
     SessionOwner self() {
@@ -70,11 +70,6 @@ final class SessionPeers {
     /** False for this server, and for its earlier processes. */
     boolean mayBeRunning(SessionOwner other) {
         return hasOthers && !other.name().equals(self.name());
-    }
-
-    /** Whether a server of release 0.3.0 has these sessions too.  */
-    boolean includeOlderRelease() {
-        return hasOthers && legacy.includeOlderRelease();
     }
 
     /** Closes a connection that has no record, wherever it is, unless it is another user's. */

@@ -86,14 +86,13 @@ final class SessionRecord {
         });
     }
 
-    /** @param mustBeWhole whether a server may read it that knows no parts */
-    CompletableFuture<Void> write(SessionState state, boolean mustBeWhole) {
+    CompletableFuture<Void> write(SessionState state) {
         if (!state.needsRecord()) {
             return exists ? replace("", Map.of(), List.of()) : Stages.done();
         }
         int bytesMax = stores.records.bytesMax();
         boolean isSmall = !state.outlivesConnection() || state.subscriptions.size() + state.ended.size() <= INLINE_MAX;
-        if (isSmall || mustBeWhole) {
+        if (isSmall) {
             String whole = state.toJson(List.of(), bytesMax);
             if (!state.outlivesConnection() || ByteBufUtil.utf8Bytes(whole) <= bytesMax) {
                 return replace(whole, Map.of(), List.of());
