@@ -36,7 +36,6 @@ that a further pod gets, has to be empty. Helm leaves them alone when they are n
 {{- /*
 Tells the server that its store was restored, or it would take the older snapshots of the others for rolled back: once for each backup, which
 restored-from records. The container stays as long as the StatefulSet, so that a claim that is added later gets that file while it is empty.
-A server before 0.6.0 would leave the request until its upgrade, when it does harm, so the step is done for it; its image has no sync.
 nats-server needs no such step. Input: the root, the backup.
 */ -}}
 {{- define "nats.restoreContainer" -}}
@@ -50,10 +49,6 @@ command:
     [ "$(cat "$1/restored-from" 2>/dev/null)" != "$2" ] || exit 0
     version=$(nats-server --version)
     case $version in
-      *'natsbroker 0.'[1-5].*)
-        command -v sync >/dev/null || sync() { :; }
-        rm -f "$1"/jetstream/cluster/*/*/log/generations "$1"/jetstream/\$G/nats-broker/cluster/*/*/log/generations
-        ;;
       *natsbroker*) : >"$1/restore-pending" ;;
     esac
     sync -f "$1"

@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restoring a release from volume snapshots. {@code .ci/check-chart} has the cases that depend on what is installed. */
 class RestoreTest {
@@ -99,21 +97,8 @@ class RestoreTest {
     void shouldLeaveAVolumeAloneThatAnEarlierChartHasRestored(@TempDir Path store) throws IOException {
         Files.writeString(store.resolve("restored-from"), "monday\n");
 
-        prepare(store, "monday", BrokerVersion.product());
+        prepare(store, "monday");
 
-        assertThat(store.resolve("restore-pending")).doesNotExist();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"jetstream", "jetstream/$G/nats-broker"})
-    @EnabledOnOs(OS.LINUX)
-    void shouldPrepareTheStoreItselfForAnOlderImage(String home, @TempDir Path store) throws IOException {
-        Path log = Files.createDirectories(store.resolve(home).resolve("cluster/1f/meta/log"));
-        Files.createFile(log.resolve("generations"));
-
-        prepare(store, "monday", "natsbroker 0.5.0");
-
-        assertThat(generationsIn(store)).isEmpty();
         assertThat(store.resolve("restore-pending")).doesNotExist();
     }
 
@@ -121,16 +106,16 @@ class RestoreTest {
     private boolean keepsGenerations(Path folder, String backup) throws IOException {
         Path file = generationsIn(folder.resolve("a")).get(0);
         Path old = Files.createLink(Files.createTempDirectory(folder, "old").resolve("link"), file);
-        prepare(folder.resolve("a"), backup, BrokerVersion.product());
+        prepare(folder.resolve("a"), backup);
         start(folder, "a", "").stop();
         return Files.exists(file) && Files.isSameFile(file, old);
     }
 
-    /** Runs the init container in an image whose server has this version. */
-    private void prepare(Path store, String backup, String version) throws IOException {
-        Path server = Files.writeString(programs.resolve("nats-server"), "#!/bin/sh\necho " + version);
+    /** Runs the init container with the programs of the image. */
+    private void prepare(Path store, String backup) throws IOException {
+        Path server = Files.writeString(programs.resolve("nats-server"), "#!/bin/sh\necho " + BrokerVersion.product());
         assertThat(server.toFile().setExecutable(true)).isTrue();
-        for (String program : programsInImageOf(version)) {
+        for (String program : programsInImage()) {
             Files.deleteIfExists(programs.resolve(program));
             Files.createSymbolicLink(programs.resolve(program), Path.of("/bin", program));
         }
@@ -143,10 +128,7 @@ class RestoreTest {
         Command.run(Stream.concat(path, command.stream()).map(Object::toString).toArray(String[]::new));
     }
 
-    private static List<String> programsInImageOf(String version) throws IOException {
-        if (!version.equals(BrokerVersion.product())) {
-            return List.of("sh", "cat", "rm");
-        }
+    private static List<String> programsInImage() throws IOException {
         String recipe = Files.readString(Path.of("../nats-broker-app/src/docker/make-base"));
         return List.of(recipe.replaceFirst("(?s).*\nprograms='([^']*)'.*", "$1").split(" "));
     }
