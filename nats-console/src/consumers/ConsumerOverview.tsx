@@ -32,7 +32,7 @@ export function ConsumerOverview({ info, history }: { info: ConsumerInfo; histor
   const { max_deliver: deliveries = -1 } = config;
   const limit = Number(config.metadata?.['broker.in_force.parallel_keys'] ?? config.max_ack_pending ?? -1);
   const { in_force: inForce } = info as { in_force?: { dead_letter?: string } };
-  const deadLetters = inForce?.dead_letter ?? config.metadata?.['broker.in_force.dead_letter'];
+  const deadLetters = inForce?.dead_letter;
   const missed = countMissed(info);
   const samples = useLastHour(
     { stream: info.stream_name, consumer: info.name },

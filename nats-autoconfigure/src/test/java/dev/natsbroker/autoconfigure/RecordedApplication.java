@@ -9,7 +9,6 @@ import dev.natsbroker.spring.avro.BucketSchemaRegistry;
 import dev.natsbroker.spring.avro.SchemaVersion;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.release.RecordedStore;
-import dev.natsbroker.spring.support.StarterMetadata;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.PublishAck;
@@ -83,9 +82,7 @@ final class RecordedApplication implements AutoCloseable {
             new RecordedPartitionChanges(store).write();
             assertThat(new RecordedDeployments(store).storedKeys())
                     .as("a new key of the starter needs a case that stores it")
-                    .containsExactlyInAnyOrderElementsOf(RecordedDeployments.declaredKeys().stream()
-                            .filter(key -> !key.equals(StarterMetadata.SUBJECTS_PARTLY_RESTORED.key()))
-                            .toList());
+                    .containsExactlyInAnyOrderElementsOf(RecordedDeployments.declaredKeys());
             store.stopAndSave(Path.of(arguments[0]));
         }
     }

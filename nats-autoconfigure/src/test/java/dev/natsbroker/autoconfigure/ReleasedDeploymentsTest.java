@@ -57,6 +57,7 @@ class ReleasedDeploymentsTest {
     void shouldKnowEachKeyThatTheReleaseHasStored() {
         assertThat(deployments.storedKeys())
                 .hasSizeGreaterThanOrEqualTo(18)
+                .filteredOn(key -> !key.equals("spring.subjects-partly-restored")) // only 0.6.0 itself reads it
                 .isSubsetOf(RecordedDeployments.declaredKeys());
     }
 

@@ -2,12 +2,10 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -15,7 +13,6 @@ import tools.jackson.databind.JsonNode;
 /** What infos say of the extensions, and what that adds to the configuration that a client has written. */
 class InForceTest extends JetStreamConformance {
     private static final String MARK = "/config/metadata/broker.in_force.dead_letter";
-    private static final String MAX_DELIVERIES = "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.";
 
     @Override
     TestServer start(String conf) {
@@ -65,56 +62,18 @@ class InForceTest extends JetStreamConformance {
                 "'broker.silence.consumer_behind':'slow'",
                 "'owner':'finance','broker.dead_letter':'dead.S.C'"
             })
-    void shouldKeepTheMarkForReleasedStarters(String metadata) {
+    void shouldMarkTheDeadLetterSubject(String metadata) {
         consumer(metadata);
 
         assertThat(info().at(MARK).asString()).isEqualTo("dead.S.C");
     }
 
     @Test
-    void shouldKeepTheMarkWhileAStarterReadsTheConsumerOfAnotherClient() {
-        consumer("'owner':'finance'");
-        js.ask("S.a", "first");
-
-        js.next(js.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{'batch':1,'pack_bytes':262144}"));
-
-        assertThat(info().at(MARK).asString()).isEqualTo("dead.S.C");
-    }
-
-    @Test
-    void shouldKeepTheMarkBeforeTheFirstPullOfAListenerWithDeadLetters() {
-        consumer("'owner':'finance'");
-        js.listen(MAX_DELIVERIES + "S.C dead-letters.S.C");
-
-        assertThat(info().at(MARK).asString()).isEqualTo("dead.S.C");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"dead-letters.S.C", "dead-letters.$JS.hub.API.S.C"})
-    void shouldKeepTheMarkForSuchAListenerOfAPushConsumerInADomain(String queue, @TempDir Path dir) {
-        try (TestServer hub = start("jetstream { domain: hub, store_dir: '" + dir + "' }");
-                JetStreamWire listener = new JetStreamWire(hub)) {
-            listener.stream("S", "'metadata':{'broker.dead_letter':'dead'}");
-            listener.consumer("S", "C", "'deliver_subject':'out','metadata':{'owner':'finance'}");
-            listener.listen(MAX_DELIVERIES + "S.C " + queue);
-
-            JsonNode info = listener.apiJson("CONSUMER.INFO.S.C", "");
-            assertThat(info.at(MARK).asString()).isEqualTo("dead");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {">", "S.C", "S.C monitors", "S.D dead-letters.S.D", "S.C dead-letters.$JS.other.API.S.C"})
-    void shouldAddNoMarkForOtherSubscribersOfAdvisories(String subscription) {
-        consumer("'owner':'finance'");
-        js.listen(MAX_DELIVERIES + subscription);
-
-        assertThat(info().at(MARK).isMissingNode()).isTrue();
-    }
-
-    @Test
-    void shouldKeepTheMarkInTheResponseToACreate() {
-        assertThat(consumer("'owner':'finance'").at(MARK).asString()).isEqualTo("dead.S.C");
+    void shouldTellTheInheritedSubjectOfAnotherClientsConsumerOnlyBesideTheConfiguration() {
+        assertThat(List.of(consumer("'owner':'finance'"), info())).allSatisfy(info -> {
+            assertThat(info.at(MARK).isMissingNode()).isTrue();
+            assertThat(info.at("/in_force/dead_letter").asString()).isEqualTo("dead.S.C");
+        });
     }
 
     @Test

@@ -17,9 +17,6 @@ public enum StarterMetadata {
     /** On a consumer: a stream sequence, and then the subjects that releases have asked for, as in {@code 17 orders.new orders.paid}. */
     SUBJECTS("spring.subjects"),
 
-    /** On a consumer: {@code true} once a listener has put back only its own of several lost subjects. Only 0.6.0 writes and reads it. */
-    SUBJECTS_PARTLY_RESTORED("spring.subjects-partly-restored"),
-
     /** On a consumer: the subjects that an overwrite has dropped, in the format of {@link #SUBJECTS}. A sequence of 18 nines is not known yet. */
     DROPPED_SUBJECTS("spring.dropped_subjects"),
 

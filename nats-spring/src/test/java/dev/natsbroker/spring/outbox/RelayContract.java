@@ -5,7 +5,6 @@ import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.table.Dialect;
 import dev.natsbroker.spring.outbox.table.NewRow;
@@ -17,9 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,51 +136,6 @@ abstract class RelayContract extends ReleasedTablesContract {
         other.release();
         assertThat(poller().poll(own).isLeased()).isFalse();
         assertThat(poller().poll(own).due().get(0).message()).isNotNull();
-    }
-
-    @Test
-    void shouldShareTheTablesWithAnInstanceOfTheLastRelease() throws Exception {
-        // given: no relay polls, so a row that both leave to the other would stay
-        operator.update("INSERT INTO nats_outbox_lease (id, expires_at) VALUES (1, '2020-01-01 00:00:00')");
-        HikariDataSource itsPool = new HikariDataSource();
-        itsPool.setJdbcUrl(url());
-        itsPool.setMaximumPoolSize(2);
-        ReleasedRelay released = new ReleasedRelay(
-                new JdbcTemplate(itsPool),
-                database.tables().dialect(),
-                connections.getConnection().jetStream());
-        Semaphore commits = new Semaphore(0);
-        AtomicBoolean isStopped = new AtomicBoolean();
-        FutureTask<Boolean> releasedThread = new FutureTask<>(() -> {
-            for (commits.acquire(); !isStopped.get(); commits.acquire()) {
-                released.wake();
-            }
-            return true;
-        });
-        new Thread(releasedThread).start();
-        startRelay(NEVER);
-
-        // when
-        for (int i = 0; i < 120; i++) {
-            if (i % 2 == 0) {
-                released.insert(row("key" + i % 3, Integer.toString(i)));
-                commits.release();
-            } else {
-                publisher.publishInOrder("key" + i % 3, "out.a", Integer.toString(i));
-            }
-        }
-
-        // then
-        awaitWaiting(0);
-        isStopped.set(true);
-        commits.release();
-        assertThat(releasedThread).succeedsWithin(LIMIT);
-        itsPool.close();
-        List<Integer> numbers = stored("OUT").stream().map(Integer::valueOf).toList();
-        assertThat(numbers).hasSize(120).doesNotHaveDuplicates();
-        IntStream.range(0, 3)
-                .forEach(key ->
-                        assertThat(numbers.stream().filter(i -> i % 3 == key)).isSorted());
     }
 
     private OutboxDatabase created(TableNames names) {

@@ -36,7 +36,6 @@ class StarterMetadataTest {
         assertThat(Stream.of(StarterMetadata.values()).map(StarterMetadata::key))
                 .containsExactlyInAnyOrder(
                         "spring.subjects",
-                        "spring.subjects-partly-restored",
                         "spring.dropped_subjects",
                         "spring.methods",
                         "spring.roll_call",

@@ -122,7 +122,7 @@ record ConsumerApi(ApiContext context) {
 
     /** The consumer info as returned for a single consumer. Called on the stream's lane. */
     private static ConsumerInfo shown(ConsumerEntry consumer, ApiContext context) {
-        return consumer.info(ApiLevel.shown(consumer.configInForce(false), context.serverVersion()));
+        return consumer.info(ApiLevel.shown(consumer.configInForce(), context.serverVersion()));
     }
 
     private CompletionStage<ApiResponse> delete(ApiRequest request) {

@@ -151,7 +151,7 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
 
     private Made made(StreamConsumers consumers, ConsumerEntry consumer, boolean isRewound) {
         StreamIdentity identity = consumer.config().sourcing() ? StreamIdentity.of(consumers.stream()) : null;
-        ConsumerConfig shown = ApiLevel.shown(consumer.configInForce(true), context.serverVersion());
+        ConsumerConfig shown = ApiLevel.shown(consumer.configInForce(), context.serverVersion());
         return new Made(consumer.info(shown), identity, isRewound);
     }
 

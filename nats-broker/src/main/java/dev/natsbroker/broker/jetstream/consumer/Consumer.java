@@ -5,7 +5,6 @@ import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.MissCause;
-import dev.natsbroker.broker.jetstream.model.StarterSigns;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -258,18 +257,9 @@ public final class Consumer implements StreamListener {
         return extensions.deleteCopy(sequence);
     }
 
-    /** Its configuration, with the marks of the extensions that are in force. A starter that reads it needs them all. */
-    public ConsumerConfig configInForce(boolean hasAllMarks) {
-        return Extensions.shown(context.stream.config(), config(), name(), () -> hasAllMarks || isReadByStarter());
-    }
-
-    private boolean isReadByStarter() {
-        return StarterSigns.isReading(
-                context.streamName,
-                name(),
-                context.host.domain(),
-                requests.haveAskedForPacks(),
-                advisories::hasMaxDeliveriesGroup);
+    /** Its configuration, with the marks of the extensions that are in force. */
+    public ConsumerConfig configInForce() {
+        return Extensions.shown(context.stream.config(), config(), name());
     }
 
     private void schedule() {

@@ -106,11 +106,6 @@ final class ConsumerAdvisories {
         }
     }
 
-    boolean hasMaxDeliveriesGroup(String name) {
-        byte[] queue = AsciiBuffer.of(name);
-        return context.host.publisher().hasInterest(AsciiBuffer.of(subjectOf(Topic.MAX_DELIVERIES)), queue);
-    }
-
     private JsonObject ofMessage(long consumerSequence, long sequence) {
         return names().with("consumer_seq", consumerSequence).with("stream_seq", sequence);
     }

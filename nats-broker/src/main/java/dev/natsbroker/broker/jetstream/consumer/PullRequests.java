@@ -81,11 +81,6 @@ final class PullRequests {
                 .toList();
     }
 
-    /** Whether one of the last requests has. */
-    boolean haveAskedForPacks() {
-        return recent.all().stream().anyMatch(request -> request.asked.packBytes > 0);
-    }
-
     /** A copy of the waiting requests, in the order in which they are served. */
     List<PullRequest> waiting() {
         List<PullRequest> waiting = new ArrayList<>(ring.size());

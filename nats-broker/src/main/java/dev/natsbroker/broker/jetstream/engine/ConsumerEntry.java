@@ -52,9 +52,9 @@ public final class ConsumerEntry {
         return consumer.config();
     }
 
-    /** The configuration with the marks of the extensions that are in force: all, or those that its clients need. */
-    public ConsumerConfig configInForce(boolean hasAllMarks) {
-        return consumer.configInForce(hasAllMarks);
+    /** The configuration with the marks of the extensions that are in force. */
+    public ConsumerConfig configInForce() {
+        return consumer.configInForce();
     }
 
     /** The ConsumerInfo, showing this configuration. */

@@ -297,7 +297,6 @@ public final class StreamConsumers {
     private ConsumerEntry update(ConsumerEntry consumer, ConsumerConfig requested) {
         if (!requested.equals(consumer.config())) {
             WorkQueueRules.checkUpdate(requested, stream.config(), configsBut(consumer));
-            WorkQueueRules.checkSplit(consumer.config(), requested, stream.config(), configsBut(consumer));
         }
         ConsumerConfig config = ConsumerUpdateRules.forUpdate(consumer.config(), requested, this::hasInterest);
         if (!config.equals(consumer.config())) {

@@ -2,8 +2,6 @@ package dev.natsbroker.broker.jetstream.model;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All signs by which the server recognizes the Spring starter. Released starters depend on them, so they stay. Add none: a starter that needs
@@ -28,28 +26,5 @@ public final class StarterSigns {
     public static boolean isOfListener(ConsumerConfig config) {
         return hasWritten(config.metadata())
                 || (!config.isDurable() && config.maxRequestExpiresNanos() == ORDERED_MAX_EXPIRES_NANOS);
-    }
-
-    /** Whether the starter has given a filter to a consumer that had none, to split its listener. */
-    public static boolean hasSplit(ConsumerConfig config) {
-        return config.metadata().getOrDefault("spring.dropped_subjects", "").endsWith(" >");
-    }
-
-    /**
-     * Whether a listener reads the consumer. Its pulls ask for packs, and if it publishes dead letters, it joins a queue group before it requests the
-     * consumer's info.
-     *
-     * @param hasQueueGroup whether a queue group of this name subscribes to the consumer's advisory {@code MAX_DELIVERIES}
-     */
-    public static boolean isReading(
-            String stream,
-            String consumer,
-            @Nullable String domain,
-            boolean asksForPacks,
-            Predicate<String> hasQueueGroup) {
-        return asksForPacks
-                || hasQueueGroup.test("dead-letters." + stream + '.' + consumer)
-                || (domain != null
-                        && hasQueueGroup.test("dead-letters.$JS." + domain + ".API." + stream + '.' + consumer));
     }
 }

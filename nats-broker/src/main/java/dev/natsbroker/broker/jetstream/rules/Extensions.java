@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,26 +145,16 @@ public final class Extensions {
         return marked(config.metadata(), inForce(config));
     }
 
-    /**
-     * The configuration of a consumer, with its marks.
-     *
-     * @param marksInherited whether the dead letters that it has from its stream get one in any case
-     */
-    public static ConsumerConfig shown(
-            StreamConfig stream, ConsumerConfig config, String name, BooleanSupplier marksInherited) {
+    /** The configuration of a consumer, with its marks. */
+    public static ConsumerConfig shown(StreamConfig stream, ConsumerConfig config, String name) {
         Map<String, String> marks = inForce(stream, config, name);
-        if (DeadLetterRules.takesDefault(config)
-                && isOfOtherClient(config.metadata())
-                && !marksInherited.getAsBoolean()) {
+        if (DeadLetterRules.takesDefault(config) && isOfOtherClient(config.metadata())) {
             marks.remove(nameOf(DEAD_LETTER));
         }
         return config.toBuilder().metadata(marked(config.metadata(), marks)).build();
     }
 
-    /**
-     * Such a client compares the metadata with what it has written, and cannot foresee what its stream will get. Any other consumer may be that of
-     * a starter up to 0.6.0, which learns of dead letters only by their mark.
-     */
+    /** Such a client compares the metadata with what it has written, and cannot foresee what its stream will get. */
     private static boolean isOfOtherClient(Map<String, String> metadata) {
         Set<String> written = ApiLevel.withoutLevels(metadata).keySet();
         return written.stream().anyMatch(key -> !key.startsWith(SILENCE)) && !StarterSigns.hasWritten(metadata);

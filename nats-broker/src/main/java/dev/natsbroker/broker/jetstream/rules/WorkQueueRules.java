@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
-import dev.natsbroker.broker.jetstream.model.StarterSigns;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.ArrayList;
@@ -47,21 +46,6 @@ public final class WorkQueueRules {
         if (stream.retention() == RetentionPolicy.WORK_QUEUE) {
             checkOverlap(config, others);
         }
-    }
-
-    /**
-     * Rejects the removal of a filter that the starter has set to split a listener. A running instance of its release 0.6.0 tries that, and each
-     * job of the other consumers would then be done twice.
-     */
-    public static void checkSplit(
-            ConsumerConfig present, ConsumerConfig config, StreamConfig stream, Collection<ConsumerConfig> others) {
-        rejectIf(
-                stream.retention() == RetentionPolicy.WORK_QUEUE
-                        && config.filters().isEmpty()
-                        && !present.filters().isEmpty()
-                        && StarterSigns.hasSplit(config)
-                        && !others.stream().allMatch(WorkQueueRules::isInternal),
-                JetStreamError.CONSUMER_WORK_QUEUE_NOT_UNIQUE);
     }
 
     private static void checkOverlap(ConsumerConfig config, Collection<ConsumerConfig> others) {

@@ -157,7 +157,7 @@ class OtherReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"*.*", ">"})
+    @ValueSource(strings = {"*.*", ">", ""})
     void shouldSplitTheListenerOfAWorkQueue(String whole) throws Exception {
         // given
         fixture.management()
@@ -178,30 +178,8 @@ class OtherReleasesTest {
         // then
         await().untilAsserted(() -> assertThat(calls.all).containsExactlyInAnyOrder("a", "b"));
         assertThat(old.getProblem()).isNull();
-        assertThat(start(Whole.class, "whole", whole).container().getProblem()).contains("delete the other consumer");
-    }
-
-    @Test
-    void shouldNotLetAnOlderStarterTakeBackTheJobsOfAnotherConsumer() throws Exception {
-        fixture.management()
-                .addStream(StreamConfiguration.builder(fixture.streamConfiguration())
-                        .retentionPolicy(RetentionPolicy.WorkQueue)
-                        .build());
-        start(Whole.class, "whole", "").container().stop();
-        NatsListenerContainer second =
-                start(Split.class, "second", "second").registry().getContainer("b");
-        second.start();
-        second.stop();
-        ConsumerConfiguration whole = ConsumerConfiguration.builder(
-                        fixture.consumerInfo().getConsumerConfiguration())
-                .filterSubjects(List.of())
-                .build();
-
-        assertThatThrownBy(() -> fixture.management().updateConsumer(fixture.stream(), whole))
-                .hasMessageContaining("10100");
-
-        fixture.management().deleteConsumer(fixture.stream(), "second");
-        fixture.management().updateConsumer(fixture.stream(), whole);
+        assertThat(start(Whole.class, "whole", whole).container().getProblem())
+                .contains(whole.isEmpty() ? "delete those" : "delete the other consumer");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
-import dev.natsbroker.spring.topology.BrokerMetadata;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.support.JsonValueUtils;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +8,8 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterSubject {
     private DeadLetterSubject() {}
 
-    /** Null if it stores none. Servers up to 0.6.0 tell that only in the metadata. */
+    /** Null if it stores none. */
     public static @Nullable String of(ConsumerInfo info) {
-        String subject = JsonValueUtils.readString(JsonValueUtils.readObject(info.getJv(), "in_force"), "dead_letter");
-        return subject != null
-                ? subject
-                : BrokerMetadata.DEAD_LETTER.inForce(
-                        info.getConsumerConfiguration().getMetadata());
+        return JsonValueUtils.readString(JsonValueUtils.readObject(info.getJv(), "in_force"), "dead_letter");
     }
 }
