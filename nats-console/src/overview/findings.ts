@@ -48,7 +48,6 @@ export interface Findingsz {
   peers: string[];
   total: number;
   findings: Finding[];
-  /** Servers up to 0.4.0 send none. */
   silenced?: Finding[];
 }
 
@@ -75,8 +74,8 @@ export function merge(pages: Findingsz[], silent: string[]): Report {
       ),
     );
   if (missing.length > 0) {
-    const cause = 'The server sent no findings. It is older than 0.4.0, is overloaded, or lacks this account.';
-    gaps.push(unchecked(listOf(missing), cause, 'Check its /healthz and its log, or upgrade it if it is too old.'));
+    const cause = 'The server sent no findings. It is a nats-server, is overloaded, or lacks this account.';
+    gaps.push(unchecked(listOf(missing), cause, 'Check its /healthz and its log.'));
   }
   return {
     findings: inOrder([...all, ...gaps]),

@@ -93,7 +93,7 @@ function OtherClients({ whole }: { whole: PartitionedStream }) {
       <div className="stack">
         <p>Any client publishes to the stream’s subjects, and the server finds the partition.</p>
         {mappings.length > 0 ? (
-          <p>Only nats-server and servers before 0.7.0 need this in the account’s mappings:</p>
+          <p>Only nats-server needs this in the account’s mappings:</p>
         ) : (
           <p>The key is the header {KEY_HEADER}, or the subject of a message without it.</p>
         )}

@@ -96,7 +96,7 @@ export function PublishPage() {
 
 async function sendMessage(session: Session, form: FormData, isRequest: boolean) {
   const { subject, headers, payload } = draftOf(form);
-  // A server before 0.7.0 does not find the partition of the plain subject.
+  // nats-server does not find the partition of the plain subject.
   const address = await findAddress(session, { subject, headers });
   const target = address?.subject ?? subject;
   const start = performance.now();

@@ -66,7 +66,7 @@ export function RefusalsPage() {
           <>
             {silent.length > 0 && (
               <Notice tone="warn">
-                Nothing came from {silent.join(', ')}: the server is older than 0.6.0, or overloaded.
+                Nothing came from {silent.join(', ')}: the server is a nats-server, or overloaded.
               </Notice>
             )}
             {causes.map((each) => (

@@ -58,7 +58,7 @@ export interface Varz extends Port, Traffic {
   websocket?: Port;
   mqtt?: Port;
   console_tls_cert_not_after?: string;
-  /** Servers up to 0.5.0 send none. */
+  /** nats-server sends none. */
   vitals?: Vitals;
   jetstream?: {
     config?: { max_memory: number; max_storage: number; store_dir?: string; domain?: string };

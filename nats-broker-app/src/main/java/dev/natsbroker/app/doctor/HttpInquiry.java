@@ -73,8 +73,8 @@ final class HttpInquiry {
             report.unchecked(
                     url,
                     "/findingsz returned no findings (status " + response.status()
-                            + "). The server is older than 0.4.0, or is not a NATS Broker.",
-                    "Check the address. If it is correct, upgrade the server, or check its /healthz and its log instead.");
+                            + "). The server may not be a NATS Broker.",
+                    "Check the address. If it is correct, check the server's /healthz and its log instead.");
         }
     }
 }

@@ -39,8 +39,8 @@ record NatsInquiry(Endpoint endpoint, Report report) {
         }
         if (errors.isEmpty()) {
             report.explainSilence(
-                    "The server sent no findings. It is older than 0.4.0, is overloaded, or does not have this user's account.",
-                    "Run this command with that server's URL, or check its /healthz and its log. Upgrade the server if it is too old.");
+                    "The server sent no findings. It is a nats-server, is overloaded, or does not have this user's account.",
+                    "Run this command with that server's URL, or check its /healthz and its log.");
         } else {
             report.explainSilence(
                     String.join(". ", errors),

@@ -67,7 +67,7 @@ record Silencing(String stream, @Nullable String consumer, SilenceRequest reques
             if (response == null) {
                 throw new EndpointException(("no response on " + subject
                                 + ": connect as a user of the stream's account with permission to publish to this subject, and check"
-                                + " that the servers run 0.6.0 or later "
+                                + " that the server is a NATS Broker "
                                 + String.join(". ", errors))
                         .strip());
             }

@@ -41,8 +41,8 @@ record RebalanceClient(Connection connection) {
             }
             if (System.nanoTime() - start > RETRY_LIMIT.toNanos()) {
                 throw new EndpointException("no meta leader responds to " + PREFIX + verb
-                        + ": check that the user belongs to the system account, and that the servers form a JetStream cluster of"
-                        + " release 0.5.0 or later. A rebalance that has started continues; see --status");
+                        + ": check that the user belongs to the system account, and that the servers form a JetStream cluster."
+                        + " A rebalance that has started continues; see --status");
             }
             Thread.sleep(RETRY_DELAY.toMillis());
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Updates consumers and streams without undoing what another instance has just done. An update names the revision that it is based on, and is worked
- * out again if the server refuses that. nats-server and releases up to 0.6.0 ignore the headers, and apply any update. Calls block.
+ * out again if the server refuses that. nats-server ignores the headers, and applies any update. Calls block.
  */
 public record ConfigurationWriter(Connection connection, JetStreamOptions options) {
     private static final int ATTEMPTS = 50;

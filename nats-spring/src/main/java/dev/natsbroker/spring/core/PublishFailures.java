@@ -96,7 +96,7 @@ public final class PublishFailures {
         Headers headers = message.headers();
         String schedule = headers == null ? null : headers.getFirst(NatsJetStreamConstants.NATS_SCHEDULE_HDR);
         return schedule != null && schedule.startsWith(NatsHeaders.DELAY)
-                ? " with a delay, which needs NATS Broker 0.7.0 and a stream with allow-message-schedules,"
+                ? " with a delay, which needs NATS Broker and a stream with allow-message-schedules,"
                 : "";
     }
 
@@ -117,7 +117,7 @@ public final class PublishFailures {
         return new JetStreamException(
                 what + " was not stored: no stream has this subject, or the stream has no leader for the moment;"
                         + " create a stream, add the subject to one, declare its stream here if that has partitions"
-                        + " (on nats-server, or before NATS Broker 0.7.0), or publish again",
+                        + " (on nats-server), or publish again",
                 0,
                 cause);
     }

@@ -40,7 +40,7 @@ public record SkippedMessages(List<String> subjects, long after) {
         if (first.isPresent()) {
             throw new TopologyException(
                     "The " + describe(consumer) + " has lost the subjects " + lost
-                            + " to an operator or to a starter older than 0.6.0, and may have skipped their messages from sequence "
+                            + " to a change by another client, and may have skipped their messages from sequence "
                             + first.getAsLong()
                             + " on. Start once with provision set to overwrite, and then replay from the time of the loss",
                     describe(consumer),

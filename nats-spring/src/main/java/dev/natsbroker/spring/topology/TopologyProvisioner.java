@@ -370,7 +370,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
         routesOf(connection).confirm(partitioning);
         if (!partitioning.mappings().isEmpty()) {
             log.info(
-                    "Stream '{}' has {}. For the publishes of other clients, only nats-server and NATS Broker before 0.7.0 need: mappings {}",
+                    "Stream '{}' has {}. For the publishes of other clients, only nats-server needs: mappings {}",
                     partitioning.stream(),
                     partitioning,
                     "{ " + String.join(", ", partitioning.mappings()) + " }");

@@ -120,7 +120,7 @@ record PartitionMappingCheck(Inspection inspection, PartitionedStream stream) {
                                                 + mapping.destination() + ". " + error
                                                 + " Messages that use this mapping can be lost, or be stored in the wrong partition and lose their order.")
                                 .remedy(
-                                        "Remove the mapping: since 0.7.0, the server chooses the partition itself. Or use {{partition("
+                                        "Remove the mapping: the server chooses the partition itself. Or use {{partition("
                                                 + stream.first().count()
                                                 + ",N)}} in the destination, where the Nth * of the source is the key. Then reload the configuration of each server.")));
     }

@@ -258,7 +258,7 @@ public final class HandlerSelector {
             throw new InvalidMessageException(
                     "No method can be chosen for the message on '" + message.getSubject() + "': it has no header "
                             + PayloadClasses.HEADER
-                            + ". Send it with the starter 0.6.0 or later, set that header, or choose the methods by subjects",
+                            + ". Send it with the starter, set that header, or choose the methods by subjects",
                     null);
         }
         return defaultFor(message, type, name);
