@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends HTTP requests with small responses, each on a connection of its own, and through the JVM's HTTP proxy if one is configured. The JDK's
- * client cannot be used: it rejects names such as {@code nats_1}, and tries only the first address of a name. Thread-safe and non-blocking; it has
- * a thread only while requests are pending.
+ * client cannot be used: it rejects names such as {@code nats_1}, and tries only the first address of a name. Nor can Reactor Netty's: it
+ * rejects a response whose lines end without a carriage return, and asks a proxy for a tunnel even for {@code http}, which proxies commonly
+ * refuse. Thread-safe and non-blocking; it has a thread only while requests are pending.
  */
 public final class HttpFetcher {
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);

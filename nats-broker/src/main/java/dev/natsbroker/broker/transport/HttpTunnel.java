@@ -19,7 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Connects to a server through an HTTP proxy, by a CONNECT request. The proxy resolves the server's name. Owned by the socket's event loop. */
+/**
+ * Connects to a server through an HTTP proxy, by a CONNECT request. The proxy resolves the server's name. Owned by the socket's event loop.
+ *
+ * <p>Netty's proxy handler fails on a socket that {@link Network} has already connected, and its timeout ignores the broker's clock.
+ */
 public final class HttpTunnel extends ChannelInboundHandlerAdapter implements Network.Caller {
     private static final int RESPONSE_MAX = 16 << 10;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3}[ -~]{0,100})");
