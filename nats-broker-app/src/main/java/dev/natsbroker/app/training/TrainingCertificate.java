@@ -13,7 +13,10 @@ import java.util.Base64;
 import java.util.HexFormat;
 import javax.security.auth.x500.X500Principal;
 
-/** Self-signed certificates (RFC 5280, 4.1) for the training run. They are made on the spot, so that no private key is distributed. */
+/**
+ * Self-signed certificates (RFC 5280, 4.1) for the training run. They are made on the spot, so that no private key is distributed. The JDK has no
+ * API for that, and a cache that was trained with Bouncy Castle adds two fifths to the processor time of a start that does not need it.
+ */
 enum TrainingCertificate {
     EC(256, "SHA256withECDSA", "300a06082a8648ce3d040302"),
     RSA(2048, "SHA256withRSA", "300d06092a864886f70d01010b0500");

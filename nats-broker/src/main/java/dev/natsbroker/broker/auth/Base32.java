@@ -3,7 +3,10 @@ package dev.natsbroker.broker.auth;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Base32 of RFC 4648 without padding, upper case: the text form of NKeys. */
+/**
+ * Base32 of RFC 4648 without padding, upper case: the text form of NKeys. Every server encodes its id, and with Bouncy Castle's encoder the JVM
+ * would verify that signed jar, which adds half to the processor time of a start.
+ */
 final class Base32 {
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 

@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An element of DER (X.690), as far as certificates need it: tags of one byte, lengths of up to four.
+ * An element of DER (X.690), as far as certificates need it: tags of one byte, lengths of up to four. The JDK has no public API for it, and
+ * loading Bouncy Castle's signed jar would add a third to the processor time of a start with TLS.
  *
  * @param tag the type tag
  * @param content its bytes, for a constructed element those of its parts

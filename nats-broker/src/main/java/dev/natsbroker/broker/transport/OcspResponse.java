@@ -21,7 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An OCSP response for one certificate.
+ * An OCSP response for one certificate. The JDK verifies it, but does not tell its times. A server that staples reads one while it starts,
+ * which Bouncy Castle {@linkplain Der would slow}.
  *
  * @param status the revocation status
  * @param from the time at which the status is known to be correct (thisUpdate)

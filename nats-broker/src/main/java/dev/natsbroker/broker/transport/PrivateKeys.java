@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * Private keys from PEM blocks: PKCS#8 ({@code PRIVATE KEY}) as the JDK reads it, and the older forms PKCS#1
- * ({@code RSA PRIVATE KEY}) and SEC 1 ({@code EC PRIVATE KEY}), which need only be wrapped to become PKCS#8.
+ * ({@code RSA PRIVATE KEY}) and SEC 1 ({@code EC PRIVATE KEY}), which need only be wrapped to become PKCS#8. The JDK does not
+ * read those, and Bouncy Castle {@linkplain Der would slow the start}.
  */
 final class PrivateKeys {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
