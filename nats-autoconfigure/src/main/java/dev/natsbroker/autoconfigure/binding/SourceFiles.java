@@ -62,7 +62,10 @@ final class SourceFiles {
         return origin instanceof TextResourceOrigin inFile ? inFile : null;
     }
 
-    /** Decodes as the YAML parser does: UTF-8, or UTF-16 after its byte order mark. */
+    /**
+     * Decodes as the YAML parser does: UTF-8, or UTF-16 after its byte order mark. An application need not have that parser or the broker, so
+     * neither one's reader can be used.
+     */
     private static String read(Resource resource) {
         try {
             byte[] bytes = resource.getContentAsByteArray();

@@ -1,8 +1,7 @@
 package dev.natsbroker.broker.transport;
 
-import dev.natsbroker.broker.runtime.SavedText;
+import dev.natsbroker.broker.auth.CredentialsFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,7 +57,7 @@ record PemFile(Path path, List<Block> blocks) {
 
     private static String text(Path path) {
         try {
-            return new String(SavedText.toUtf8(Files.readAllBytes(path)), StandardCharsets.ISO_8859_1);
+            return CredentialsFile.textOf(path);
         } catch (NoSuchFileException e) {
             throw new TlsSetupException("open " + path + ": no such file or directory", e);
         } catch (IOException e) {

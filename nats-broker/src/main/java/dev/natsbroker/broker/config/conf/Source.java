@@ -110,7 +110,7 @@ final class Source {
         return errorAt(
                 at,
                 found == END
-                        ? "unexpected NUL byte: the file is corrupt, or in an encoding other than UTF-8"
+                        ? "unexpected NUL byte: the file is corrupt, or in an encoding other than UTF-8: save it as UTF-8"
                         : String.format(
                                 Locale.ROOT, "the byte 0x%02X is not valid UTF-8: save the file as UTF-8", found));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,13 +41,23 @@ class SavedFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
-    void shouldReadUtf16WithoutAMarkAndSaySo(String encoding) {
+    void shouldSayThatAFileIsUtf16(String encoding) {
         // when
-        ConfigDocument document = parse("port: 4222\n", Charset.forName(encoding));
+        ConfigDocument document = parse(MARK + "port: 4222\n", Charset.forName(encoding));
 
         // then
         assertThat(document.values().get("port").data()).isEqualTo(4222L);
         assertThat(document.notes()).containsExactly("nats.conf: read as UTF-16; save it as UTF-8 for other programs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void shouldRefuseUtf16WithoutAMark(String encoding) {
+        for (String text : List.of("port: 4222\n", "# ours\r\nport: 4222\r\n", "// ours\nport: 1", "{\"port\": 1}")) {
+            assertThatThrownBy(() -> parse(text, Charset.forName(encoding)))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContainingAll("nats.conf:", "unexpected NUL byte", "save it as UTF-8");
+        }
     }
 
     @Test
