@@ -14,7 +14,7 @@ public final class NatsServerApplication {
     /** Runs a server, or the command that the flags select, and exits with the same status as nats-server. */
     public static void main(String[] args) throws InterruptedException {
         setUpLibraries();
-        System.exit(run(Console.ofThisProcess(), NativeText.arguments(args)));
+        System.exit(run(Console.ofThisProcess(), args));
     }
 
     /** Settings of the whole JVM, which an embedded broker leaves to its application. The operator's own values stay. */

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.config.WeightedDestination;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.subject.MappingTable;
-import dev.natsbroker.broker.text.NativeText;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -42,7 +41,7 @@ final class OptionsSource {
      */
     BrokerOptions read(ConfigFiles files, BrokerOptions base) {
         return commandLine
-                .load(new ConfigLoader(files, NativeText::variable, OptionsSource::checkMapping), base)
+                .load(new ConfigLoader(files, System::getenv, OptionsSource::checkMapping), base)
                 .options();
     }
 

@@ -4,10 +4,8 @@ import dev.natsbroker.app.web.SpringPages;
 import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
-import dev.natsbroker.broker.text.NativeText;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.Banner;
@@ -102,12 +100,12 @@ final class SpringHost {
         }
     }
 
-    /** Gives Spring the variables as {@code nats.conf} reads them, without the {@link ServiceLinks}. */
+    /** Gives Spring the variables without the {@link ServiceLinks}. */
     private static void replaceVariables(ConfigurableEnvironment environment) {
         Map<String, Object> variables = new LinkedHashMap<>();
         System.getenv().forEach((name, value) -> {
             if (!ServiceLinks.isServiceLink(name, value)) {
-                variables.put(name, Objects.requireNonNullElse(NativeText.variable(name), value));
+                variables.put(name, value);
             }
         });
         String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;

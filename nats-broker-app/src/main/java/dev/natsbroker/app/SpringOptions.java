@@ -2,7 +2,11 @@ package dev.natsbroker.app;
 
 import dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.text.NativeText;
+import java.util.Map;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Builds broker options from the Spring properties {@code nats.broker.*}. */
@@ -16,6 +20,7 @@ final class SpringOptions {
      */
     static BrokerOptions of(ConfigurableEnvironment environment) {
         try {
+            refuseGarbled(environment);
             return NatsBrokerOptionsMapper.bind(environment);
         } catch (BindException e) {
             Throwable cause = e.getCause();
@@ -24,5 +29,21 @@ final class SpringOptions {
         } catch (IllegalArgumentException e) {
             throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Looks at the properties rather than the variables: a placeholder can name any variable, and an unused one does no harm. */
+    private static void refuseGarbled(ConfigurableEnvironment environment) {
+        if (System.getenv().values().stream().noneMatch(NativeText::isGarbled)) {
+            return;
+        }
+        Binder.get(environment)
+                .bind("nats.broker", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of)
+                .forEach((name, value) -> {
+                    if (NativeText.isGarbled(value)) {
+                        throw new IllegalArgumentException(
+                                "nats.broker." + name + " is not ASCII, and " + NativeText.NO_LOCALE);
+                    }
+                });
     }
 }

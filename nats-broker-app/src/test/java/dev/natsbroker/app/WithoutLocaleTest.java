@@ -8,12 +8,15 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server without its launcher, in a JVM that takes variables, arguments and file names as ASCII. */
@@ -26,15 +29,25 @@ class WithoutLocaleTest {
     @TempDir
     Path folder;
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
+    static Stream<String> passwords() {
+        return Stream.of(
                 "echo 'authorization { user: app, password: $P }' >conf; export P=grün-42; $server -c conf",
                 "$server --user app --pass grün-42 --name ''",
-                "export NATS_BROKER_AUTHORIZATION_USER=app NATS_BROKER_AUTHORIZATION_PASSWORD=grün-42; $server"
-            })
-    void shouldAcceptOnlyTheRightPassword(String script) throws Exception {
-        try (ChildServer server = start(script)) {
+                "export NATS_BROKER_AUTHORIZATION_USER=app NATS_BROKER_AUTHORIZATION_PASSWORD=grün-42; $server",
+                "echo 'nats.broker.authorization: {user: app, password: \"${P}\"}' >application.yaml;"
+                        + " export P=grün-42; $server");
+    }
+
+    @ParameterizedTest
+    @MethodSource("passwords")
+    void shouldRefuseAGarbledPasswordWithoutShowingIt(String script) throws Exception {
+        assertThat(failureOf(script)).contains("is not ASCII", REMEDY).doesNotContain("n-42", "Exception");
+    }
+
+    @ParameterizedTest
+    @MethodSource("passwords")
+    void shouldAcceptOnlyTheRightPasswordAfterTheRemedy(String script) throws Exception {
+        try (ChildServer server = start("LC_ALL=C.UTF-8; " + script)) {
             int port = server.awaitReady();
 
             assertThat(logIn(port, "grün-42")).isEqualTo("PONG");
@@ -45,15 +58,20 @@ class WithoutLocaleTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "$server -js -sd grün",
-                "$server -c grün",
                 "echo 'jetstream { store_dir: grün }' >conf; $server -c conf",
                 "echo 'include grün' >conf; $server -c conf",
-                "echo 'tls { cert_file: grün, key_file: grün }' >conf; $server -c conf",
-                "$server --signal reload=grün"
+                "echo 'tls { cert_file: grün, key_file: grün }' >conf; $server -c conf"
             })
     void shouldSayWhyItCannotOpenAFile(String script) throws Exception {
         assertThat(failureOf(script)).contains("grün", REMEDY).doesNotContain("Exception");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-js -sd grün, 7", "-c grün, 6", "--signal reload=grün, 6"})
+    void shouldNameAGarbledArgument(String arguments, int position) throws Exception {
+        assertThat(failureOf("$server " + arguments))
+                .contains("argument " + position + " is not ASCII", REMEDY)
+                .doesNotContain("Exception");
     }
 
     @Test

@@ -5,7 +5,6 @@ import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.config.conf.ConfigParser;
 import dev.natsbroker.broker.config.reader.OptionsReader;
-import dev.natsbroker.broker.text.NativeText;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ public final class ConfigLoader {
 
     /** A loader for the files and the environment of this process. */
     public static ConfigLoader ofProcess(MappingCheck mappingCheck) {
-        return new ConfigLoader(ConfigFiles.onDisk(), NativeText::variable, mappingCheck);
+        return new ConfigLoader(ConfigFiles.onDisk(), System::getenv, mappingCheck);
     }
 
     /**

@@ -11,7 +11,6 @@ import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
-import dev.natsbroker.broker.text.NativeText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +164,7 @@ final class ConfigurationWatch {
         return ConfigurationFile.read(
                 reader != null
                         ? reader
-                        : files -> new ConfigLoader(files, NativeText::variable, MappingCheck.NONE)
+                        : files -> new ConfigLoader(files, System::getenv, MappingCheck.NONE)
                                 .load(file, running)
                                 .options());
     }

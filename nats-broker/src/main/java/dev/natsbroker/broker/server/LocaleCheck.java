@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reports what a JVM without a locale gets wrong, and {@link NativeText} cannot correct. */
+/** Reports what a JVM without a locale gets wrong outside the configuration. */
 final class LocaleCheck {
     /** Before this version, the JDK's management classes fail to load in a working directory that it cannot name. */
     private static final int FIRST_TOLERANT_JAVA = 24;
@@ -55,7 +55,7 @@ final class LocaleCheck {
         }
         if (!names.isEmpty()) {
             log.warn("A password or name from " + String.join(", ", names)
-                    + " may be wrong, unless nats.conf or a flag of the server reads it. That text is not ASCII, and "
+                    + " may be wrong. That text is not ASCII, and "
                     + NativeText.NO_LOCALE);
         }
     }

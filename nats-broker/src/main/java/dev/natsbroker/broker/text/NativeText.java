@@ -1,21 +1,16 @@
 package dev.natsbroker.broker.text;
 
-import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Text from the operating system: variables, arguments and file names.
  *
- * <p>Without a locale the JVM decodes these as ASCII, whatever its options, and replaces every other byte with U+FFFD. This class reads them
- * again as UTF-8. It cannot help the JVM to open a file by such a name.
+ * <p>Without a locale the JVM decodes these as ASCII, whatever its options, and replaces every other byte with U+FFFD. The launcher sets a
+ * locale; in any other JVM, such text is refused.
  */
 public final class NativeText {
     /** The cause and its remedy, for the end of a message. */
@@ -37,39 +32,10 @@ public final class NativeText {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII);
     }
 
-    /** The value of an environment variable, or null. It stays {@linkplain #isGarbled garbled} on a system without {@code /proc}. */
-    public static @Nullable String variable(String name) {
-        String value = System.getenv(name);
-        if (value == null ? isAscii(name) : !isGarbled(value)) {
-            return value;
-        }
-        for (String entry : ofProcess("environ")) {
-            if (entry.startsWith(name + '=')) {
-                return entry.substring(name.length() + 1);
-            }
-        }
-        return value;
-    }
-
-    /** The arguments of {@code main}. They stay {@linkplain #isGarbled garbled} without {@code /proc}, or if the JVM has read them from a file. */
-    public static String[] arguments(String[] decoded) {
-        String[] arguments = decoded.clone();
-        for (int i = 0; i < arguments.length; i++) {
-            if (isGarbled(arguments[i])) {
-                List<String> command = ofProcess("cmdline");
-                int at = command.size() - arguments.length + i;
-                if (at >= 0 && garbled(command.get(at)).equals(arguments[i])) {
-                    arguments[i] = command.get(at);
-                }
-            }
-        }
-        return arguments;
-    }
-
     /** The name of a listed file that another program has written in UTF-8. A URI has the bytes of the name, in any locale. */
     public static String fileName(Path file) {
         String name = String.valueOf(file.getFileName());
-        if (HAS_UTF_8_NAMES || isAscii(name)) {
+        if (HAS_UTF_8_NAMES || garbled(name).equals(name)) {
             return name;
         }
         String path = Objects.requireNonNull(file.toUri().getPath());
@@ -97,21 +63,6 @@ public final class NativeText {
             throw new UnencodablePathException(text, "the working directory");
         }
         return path;
-    }
-
-    private static boolean isAscii(String text) {
-        return garbled(text).equals(text);
-    }
-
-    /** The strings in a file of Linux, each of which ends with a zero byte. */
-    private static List<String> ofProcess(String file) {
-        try {
-            byte[] bytes = Files.readAllBytes(Path.of("/proc/self", file));
-            String[] strings = new String(bytes, StandardCharsets.UTF_8).split("\0", -1);
-            return Arrays.asList(strings).subList(0, strings.length - 1);
-        } catch (IOException e) {
-            return List.of();
-        }
     }
 
     /** A path that would be valid in a UTF-8 locale. */

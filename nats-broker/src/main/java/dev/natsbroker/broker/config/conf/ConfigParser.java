@@ -43,7 +43,7 @@ public final class ConfigParser {
 
     /** A parser for the files and the environment of this process. */
     public static ConfigParser ofProcess() {
-        return new ConfigParser(ConfigFiles.onDisk(), NativeText::variable);
+        return new ConfigParser(ConfigFiles.onDisk(), System::getenv);
     }
 
     /**
