@@ -85,6 +85,7 @@
     <apiguardian.version>1.1.2</apiguardian.version>
     <!-- The artifact and version that jnats has, so that an application with both gets one copy. -->
     <bouncycastle.version>2.73.12.1</bouncycastle.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.0</ratis.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
@@ -364,6 +365,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-lts8on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

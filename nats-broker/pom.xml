@@ -61,6 +61,11 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-lts8on</artifactId>
     </dependency>
+    <!-- The accounts of operator mode: a push changes one without copying the others. -->
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
     <!-- Only BrokerMeters needs it: whoever has a meter registry has the library, too. -->
     <dependency>
       <groupId>io.micrometer</groupId>

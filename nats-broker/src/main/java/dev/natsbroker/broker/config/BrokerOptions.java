@@ -3,7 +3,6 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionValues;
-import dev.natsbroker.broker.runtime.PersistentMap;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,6 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * All options of a broker. Immutable; the configuration file, the command line, Spring properties and the builder all produce this type.
@@ -81,9 +81,7 @@ public record BrokerOptions(
      */
     @API(status = API.Status.INTERNAL)
     public BrokerOptions {
-        accounts = accounts instanceof PersistentMap
-                ? accounts
-                : Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
+        accounts = accounts instanceof TreePMap ? accounts : Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
         mappings = List.copyOf(mappings);
         values = new OptionValues()
                 .setAll(values)
@@ -223,7 +221,8 @@ public record BrokerOptions(
 
     /** Whether the system account is the only account defined. */
     public boolean hasOnlySystemAccount() {
-        return accounts.size() == 1 && accounts.containsKey(effectiveSystemAccount());
+        String system = effectiveSystemAccount();
+        return system != null && accounts.size() == 1 && accounts.containsKey(system);
     }
 
     /**

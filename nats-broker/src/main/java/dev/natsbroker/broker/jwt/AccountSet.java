@@ -8,7 +8,6 @@ import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.config.SharingCheck;
 import dev.natsbroker.broker.refusal.RefusalCause;
-import dev.natsbroker.broker.runtime.PersistentMap;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.MappingTable;
@@ -28,6 +27,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * Converts account JWTs to options. Accounts have different owners: an invalid part of one is skipped and logged, and must not keep the server
@@ -42,12 +42,12 @@ final class AccountSet {
     private final ServerLog log;
     private final Set<String> changed = new TreeSet<>();
     private final Set<String> importers = new TreeSet<>();
-    private PersistentMap<TrustedAccount> trusted;
-    private PersistentMap<SignedAccount> signed;
-    private PersistentMap<List<List<String>>> approved;
-    private PersistentMap<AccountOptions> offered;
-    private PersistentMap<AccountOptions> options;
-    private PersistentMap<SignedAccount> byTime;
+    private TreePMap<String, TrustedAccount> trusted;
+    private TreePMap<String, SignedAccount> signed;
+    private TreePMap<String, List<List<String>>> approved;
+    private TreePMap<String, AccountOptions> offered;
+    private TreePMap<String, AccountOptions> options;
+    private TreePMap<String, SignedAccount> byTime;
     private ImportGraph graph;
 
     /** @param seconds the time now, since 1970 */
@@ -73,10 +73,10 @@ final class AccountSet {
         SignedAccount read = read(account);
         if (read != null) {
             changed.add(read.key());
-            trusted = trusted.with(read.key(), account);
-            signed = signed.with(read.key(), read);
+            trusted = trusted.plus(read.key(), account);
+            signed = signed.plus(read.key(), read);
             graph = graph.with(read);
-            byTime = read.changesAt() == 0 ? byTime : byTime.with(LoadedAccounts.timeKeyOf(read), read);
+            byTime = read.changesAt() == 0 ? byTime : byTime.plus(LoadedAccounts.timeKeyOf(read), read);
         }
     }
 
@@ -84,13 +84,13 @@ final class AccountSet {
         SignedAccount gone = signed.get(key);
         if (gone != null) {
             changed.add(key);
-            trusted = trusted.without(key);
-            signed = signed.without(key);
-            approved = approved.without(key);
-            offered = offered.without(key);
-            options = options.without(key);
+            trusted = trusted.minus(key);
+            signed = signed.minus(key);
+            approved = approved.minus(key);
+            offered = offered.minus(key);
+            options = options.minus(key);
             graph = graph.without(gone);
-            byTime = byTime.without(LoadedAccounts.timeKeyOf(gone));
+            byTime = byTime.minus(LoadedAccounts.timeKeyOf(gone));
         }
     }
 
@@ -112,7 +112,7 @@ final class AccountSet {
         for (String key : importers) {
             AccountOptions account = offered.get(key);
             if (account != null) {
-                options = options.with(key, account.withImports(imports(key, account, check)));
+                options = options.plus(key, account.withImports(imports(key, account, check)));
             }
         }
         return new LoadedAccounts(trusted, signed, approved, offered, options, byTime, graph);
@@ -266,7 +266,7 @@ final class AccountSet {
             return;
         }
         List<ExportOptions> exports = offer(exporter, present);
-        options = options.with(
+        options = options.plus(
                 key, Objects.requireNonNull(options.get(key)).withExports(exports.toArray(ExportOptions[]::new)));
         if (IntStream.range(0, present.size())
                 .anyMatch(i -> present.get(i).isEmpty() != former.get(i).isEmpty())) {
@@ -314,8 +314,8 @@ final class AccountSet {
                 open.add(export.withAccounts(approvals.get(i)));
             }
         }
-        approved = approved.with(account.key(), approvals);
-        offered = offered.with(account.key(), account.options().withExports(open.toArray(ExportOptions[]::new)));
+        approved = approved.plus(account.key(), approvals);
+        offered = offered.plus(account.key(), account.options().withExports(open.toArray(ExportOptions[]::new)));
         return open;
     }
 

@@ -1,36 +1,37 @@
 package dev.natsbroker.broker.jwt;
 
-import dev.natsbroker.broker.runtime.PersistentMap;
 import java.util.Set;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * Finds the accounts whose JWTs name another account in an import, whether or not that one exists and allows it. Immutable.
  *
- * @param importers by exporter; the inner maps serve as sets
+ * @param importers by exporter
  */
-record ImportGraph(PersistentMap<PersistentMap<Boolean>> importers) {
-    static final ImportGraph EMPTY = new ImportGraph(PersistentMap.empty());
+record ImportGraph(TreePMap<String, TreePSet<String>> importers) {
+    static final ImportGraph EMPTY = new ImportGraph(TreePMap.empty());
 
     /** In the order of their keys. */
     Set<String> importersOf(String exporter) {
-        return importers.getOrDefault(exporter, PersistentMap.empty()).keySet();
+        return importers.getOrDefault(exporter, TreePSet.empty());
     }
 
     ImportGraph with(SignedAccount importer) {
-        PersistentMap<PersistentMap<Boolean>> next = importers;
+        TreePMap<String, TreePSet<String>> next = importers;
         for (String exporter : importer.exporters()) {
-            next = next.with(
-                    exporter, next.getOrDefault(exporter, PersistentMap.empty()).with(importer.key(), true));
+            next = next.plus(
+                    exporter, next.getOrDefault(exporter, TreePSet.empty()).plus(importer.key()));
         }
         return new ImportGraph(next);
     }
 
     ImportGraph without(SignedAccount importer) {
-        PersistentMap<PersistentMap<Boolean>> next = importers;
+        TreePMap<String, TreePSet<String>> next = importers;
         for (String exporter : importer.exporters()) {
-            PersistentMap<Boolean> left =
-                    next.getOrDefault(exporter, PersistentMap.empty()).without(importer.key());
-            next = left.isEmpty() ? next.without(exporter) : next.with(exporter, left);
+            TreePSet<String> left =
+                    next.getOrDefault(exporter, TreePSet.empty()).minus(importer.key());
+            next = left.isEmpty() ? next.minus(exporter) : next.plus(exporter, left);
         }
         return new ImportGraph(next);
     }

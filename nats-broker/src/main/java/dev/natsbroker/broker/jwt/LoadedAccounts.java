@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.config.AccountOptions;
-import dev.natsbroker.broker.runtime.PersistentMap;
 import java.util.HexFormat;
 import java.util.List;
+import org.pcollections.TreePMap;
 
 /**
  * The usable accounts by key, with the intermediate results that let {@link AccountSet} change some without looking at the others. Immutable.
@@ -14,20 +14,20 @@ import java.util.List;
  * @param byTime the accounts that time changes, the earliest first
  */
 record LoadedAccounts(
-        PersistentMap<TrustedAccount> trusted,
-        PersistentMap<SignedAccount> signed,
-        PersistentMap<List<List<String>>> approved,
-        PersistentMap<AccountOptions> offered,
-        PersistentMap<AccountOptions> options,
-        PersistentMap<SignedAccount> byTime,
+        TreePMap<String, TrustedAccount> trusted,
+        TreePMap<String, SignedAccount> signed,
+        TreePMap<String, List<List<String>>> approved,
+        TreePMap<String, AccountOptions> offered,
+        TreePMap<String, AccountOptions> options,
+        TreePMap<String, SignedAccount> byTime,
         ImportGraph imports) {
     static final LoadedAccounts NONE = new LoadedAccounts(
-            PersistentMap.empty(),
-            PersistentMap.empty(),
-            PersistentMap.empty(),
-            PersistentMap.empty(),
-            PersistentMap.empty(),
-            PersistentMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
             ImportGraph.EMPTY);
 
     /** Sorts by time, since the number has a fixed width. */

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.refusal.RefusalCause;
-import dev.natsbroker.broker.runtime.PersistentMap;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.text.GoFileError;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * The accounts that trusted operators have signed. Immutable.
@@ -131,11 +131,11 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
     /** @param hasSystemToken whether there is a JWT for the system account, even an unusable one */
     private OperatorMode with(LoadedAccounts next, boolean hasSystemToken) {
         String system = options.systemAccount();
-        PersistentMap<AccountOptions> all = next.options();
+        TreePMap<String, AccountOptions> all = next.options();
         if (system != null
                 && !hasSystemToken
                 && canArriveLater(system, options.authorization().operator())) {
-            all = all.with(system, AccountOptions.of(system));
+            all = all.plus(system, AccountOptions.of(system));
         }
         return new OperatorMode(
                 trusted,
