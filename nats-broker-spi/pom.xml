@@ -43,7 +43,10 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
             <sourceFileIncludes>
-              <sourceFileInclude>dev/natsbroker/broker/disk/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/disk/Disk.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/disk/DiskFile.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/disk/DiskFullException.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/disk/LostWritesException.java</sourceFileInclude>
             </sourceFileIncludes>
           </configuration>
         </plugin>

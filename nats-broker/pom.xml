@@ -176,25 +176,22 @@
             <sourceFileIncludes>
               <sourceFileInclude>dev/natsbroker/broker/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/*.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/config/conf/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/config/conf/ConfigException.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/config/conf/ConfigFiles.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/config/conf/ConfigPosition.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/option/Option.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/meters/*.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/runtime/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/runtime/BrokerClock.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/runtime/ServerLog.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/jetstream/info/ApiStats.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/monitoring/BrokerMeters.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/BrokerView.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/monitoring/JetStreamProblems.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/JetStreamView.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/monitoring/MonitoringPages.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/MonitoringServer.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/Page.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/Pages.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/ServersView.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/monitoring/jetstream/JetStreamProblems.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/pages/MonitoringPages.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/transport/NamelessCertificates.java</sourceFileInclude>
-              <!-- Internal and @hidden. Javadoc 17 crashes on a public type within a record that lies beside documented ones and is not listed. -->
-              <sourceFileInclude>dev/natsbroker/broker/monitoring/jetstream/JetStreamStats.java</sourceFileInclude>
             </sourceFileIncludes>
           </configuration>
         </plugin>

@@ -136,6 +136,7 @@
               <sourceFileExclude>dev/natsbroker/spring/cloud/stream/headers/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/cloud/stream/inbound/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/cloud/stream/outbound/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/cloud/stream/properties/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/cloud/stream/provisioning/*.java</sourceFileExclude>
             </sourceFileExcludes>
           </configuration>

@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.broker;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -11,8 +12,9 @@ import org.springframework.boot.context.properties.bind.Name;
 /**
  * Cluster that the server belongs to. Its string form omits secrets.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record ClusterProperties(
         @Nullable String name,
         @DefaultValue("0.0.0.0") String host,

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import org.apiguardian.api.API;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -10,8 +11,9 @@ import org.springframework.util.StringUtils;
 /**
  * Determines when an application runs an embedded broker.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public enum EmbeddedMode {
     /** Never. */
     FALSE,

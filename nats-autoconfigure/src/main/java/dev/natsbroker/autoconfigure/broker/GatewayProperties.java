@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.broker;
 
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -9,8 +10,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Connections to other clusters, which form a super-cluster. Its string form omits secrets.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record GatewayProperties(
         @Nullable String name,
         @DefaultValue("0.0.0.0") String host,

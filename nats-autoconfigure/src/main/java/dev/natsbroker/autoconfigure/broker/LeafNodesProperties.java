@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.broker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -10,8 +11,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Inbound and outbound leaf node connections.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record LeafNodesProperties(
         @DefaultValue("0.0.0.0") String host,
         @DefaultValue("0") int port,

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import org.apiguardian.api.API;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -7,7 +8,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param dest Subject for trace events.
  * @param sampling Percentage of sampled messages to trace.
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record MessageTraceProperties(
         @DefaultValue("") String dest, @DefaultValue("100") int sampling) {}

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -21,8 +22,9 @@ import org.springframework.boot.health.contributor.Health;
  * Health indicator for a broker. Reports up while it accepts clients, out of service in lame duck mode, and down if it is not running or
  * JetStream has problems: unreadable streams, failed writes or a full disk.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class NatsBrokerHealthIndicator extends AbstractHealthIndicator {
     private final Supplier<@Nullable NatsBroker> broker;
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -87,7 +88,9 @@ public final class NatsBrokerOptionsMapper {
      *
      * @throws IllegalArgumentException if a value is out of range or contradicts another value
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
+     * @hidden
      */
+    @API(status = API.Status.INTERNAL)
     public BrokerOptions map(NatsBrokerProperties properties) {
         return map(new OptionProperties(properties, Map.of()), builder -> {});
     }

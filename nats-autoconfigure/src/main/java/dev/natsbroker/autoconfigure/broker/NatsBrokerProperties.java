@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -26,8 +27,9 @@ import org.springframework.util.unit.DataSize;
  * @param embeddedMode Whether to run a broker for the application's own use, on a random local port and with JetStream. Ignored if
  *     nats.servers is set, unless the value is always.
  * @param configFile Configuration file in nats.conf syntax. Its values override the properties.
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @ConfigurationProperties(prefix = NatsBrokerProperties.PREFIX, ignoreUnknownFields = false)
 public record NatsBrokerProperties(
         @DefaultValue("false") boolean enabled,

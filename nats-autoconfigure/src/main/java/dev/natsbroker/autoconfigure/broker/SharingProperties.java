@@ -3,14 +3,16 @@ package dev.natsbroker.autoconfigure.broker;
 import dev.natsbroker.broker.config.ServiceResponse;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * Exports and imports of accounts.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class SharingProperties {
     private SharingProperties() {}
 

@@ -1,13 +1,15 @@
 package dev.natsbroker.autoconfigure.client;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
 /**
  * Settings of auth callout services.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class AuthCalloutProperties {
     /** Seed of the account key that signs responses. Its public key is the issuer in the server's configuration. */
     private @Nullable String issuerSeed;

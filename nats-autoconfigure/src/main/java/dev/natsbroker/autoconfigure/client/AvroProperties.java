@@ -3,13 +3,15 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.support.converter.AvroCompatibility;
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Avro schemas in a key-value bucket.
  *
- * @since 0.5.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class AvroProperties {
     /** Name of the bucket in which senders register schemas and receivers look them up. */
     private @Nullable String schemaBucket;

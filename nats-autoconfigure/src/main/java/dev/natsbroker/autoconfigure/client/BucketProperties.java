@@ -2,14 +2,16 @@ package dev.natsbroker.autoconfigure.client;
 
 import io.nats.client.api.StorageType;
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
  * A declared key-value or object store bucket. Unset options are left to the server.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class BucketProperties {
     /** Description of the bucket. */
     private @Nullable String description;

@@ -5,13 +5,15 @@ import io.nats.client.api.DeliverPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A declared durable consumer. Unset options are left to the server.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class ConsumerProperties {
     /** Subjects to deliver. All subjects of the stream by default. */
     private List<String> filterSubjects = new ArrayList<>();

@@ -4,13 +4,15 @@ import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
 import dev.natsbroker.spring.topology.Provision;
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Defaults of JetStream listeners.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class JetStreamListenerProperties {
     /** Acknowledgement mode. */
     private AckMode ackMode = AckMode.AUTO;

@@ -1,14 +1,16 @@
 package dev.natsbroker.autoconfigure.client;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
  * Defaults of annotated listeners.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class ListenerProperties {
     /** Whether listeners start with the application. */
     private boolean autoStartup = true;

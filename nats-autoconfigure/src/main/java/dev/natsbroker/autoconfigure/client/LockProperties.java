@@ -1,12 +1,14 @@
 package dev.natsbroker.autoconfigure.client;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /**
  * Distributed locks on a key-value bucket.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class LockProperties {
     /** Name of the bucket for locks. */
     private String bucket = "locks";

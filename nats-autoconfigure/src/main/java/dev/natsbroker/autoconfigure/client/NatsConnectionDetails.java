@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.ssl.SslBundle;
@@ -26,7 +27,10 @@ public interface NatsConnectionDetails extends ConnectionDetails {
     /**
      * The details for the connection with the given properties: this instance, unless the details differ by connection. Named connections
      * consult only details that are {@linkplain #isForAllConnections for all connections}.
+     *
+     * @hidden
      */
+    @API(status = API.Status.INTERNAL)
     default NatsConnectionDetails forConnection(NatsConnectionProperties properties) {
         return this;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.Resource;
 import org.springframework.util.unit.DataSize;
@@ -13,8 +14,9 @@ import org.springframework.util.unit.DataSize;
 /**
  * Options of one connection.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class NatsConnectionProperties {
     /** Server URLs. Defaults to nats://localhost:4222. */
     private List<String> servers = new ArrayList<>();

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.topology.Provision;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -12,8 +13,9 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 /**
  * Client properties. The properties of the connection named {@code default} are at the top level.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @ConfigurationProperties("nats")
 public class NatsProperties extends NatsConnectionProperties {
     /** Whether to enable the client auto-configuration. */

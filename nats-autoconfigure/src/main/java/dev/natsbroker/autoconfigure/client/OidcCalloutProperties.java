@@ -5,13 +5,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authentication with access tokens from an OpenID Connect provider.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class OidcCalloutProperties {
     /** URI of the token issuer. Setting it enables OpenID Connect authentication. */
     private @Nullable String issuerUri;

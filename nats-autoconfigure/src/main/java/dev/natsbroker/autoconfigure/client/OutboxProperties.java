@@ -1,13 +1,15 @@
 package dev.natsbroker.autoconfigure.client;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Outbox and inbox in the application's database.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class OutboxProperties {
     /** Whether transactions write their messages to an outbox table, and listeners can have an inbox. */
     private boolean enabled;

@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.client;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -12,8 +13,9 @@ import org.springframework.util.Assert;
 /**
  * Connection details from the properties. Other sources of details override the values that they supply themselves.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class PropertiesNatsConnectionDetails implements NatsConnectionDetails {
     private final NatsConnectionProperties properties;
     private final @Nullable SslBundles sslBundles;

@@ -1,10 +1,13 @@
 package dev.natsbroker.autoconfigure.client;
 
+import org.apiguardian.api.API;
+
 /**
  * Web sessions on a key-value bucket.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class SessionStoreProperties {
     /** Whether to store web sessions in NATS, unless Spring Session has another store. */
     private boolean enabled = true;

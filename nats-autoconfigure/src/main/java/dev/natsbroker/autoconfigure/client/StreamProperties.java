@@ -8,14 +8,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
  * A declared stream. Unset options are left to the server.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public class StreamProperties {
     /** Subjects that the stream captures. Defaults to the stream name. */
     private List<String> subjects = new ArrayList<>();

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.asyncapi.AsyncApiCustomizer;
 import dev.natsbroker.spring.asyncapi.AsyncApiGenerator;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -26,7 +27,12 @@ public final class AsyncApiEndpoint {
     private final String version;
     private final List<AsyncApiCustomizer> customizers;
 
-    /** Creates an endpoint for the application with this name and version. */
+    /**
+     * Creates an endpoint for the application with this name and version.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public AsyncApiEndpoint(
             AsyncApiGenerator generator, String title, String version, List<AsyncApiCustomizer> customizers) {
         this.generator = generator;

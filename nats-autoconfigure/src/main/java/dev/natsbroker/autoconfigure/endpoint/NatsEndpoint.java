@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -30,8 +31,9 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * /actuator/nats/<listener>} and {@code POST /actuator/nats/<listener>} with {@code {"action": "pause"}}, {@code resume}, {@code start} or
  * {@code stop}, or with {@code {"action": "replay", "from": "2026-01-31T08:00:00Z"}}.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @Endpoint(id = "nats")
 public final class NatsEndpoint {
     private final NatsConnections connections;

@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.endpoint;
 
 import dev.natsbroker.spring.listener.ListenerSnapshot;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -10,8 +11,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
 /**
  * Responds with 404 for an unknown listener. Without this extension, a write operation without a result would yield 204.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @EndpointWebExtension(endpoint = NatsEndpoint.class)
 public final class NatsEndpointWebExtension {
     private final NatsEndpoint endpoint;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -20,8 +21,9 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * Actuator endpoint for the outbox's parked rows: {@code GET /actuator/natsoutbox} lists them by database, and {@code POST
  * /actuator/natsoutbox/<database>/<id>} takes {@code {"action": "retry"}} or {@code discard}.
  *
- * @since 0.5.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @Endpoint(id = "natsoutbox")
 public final class NatsOutboxEndpoint {
 

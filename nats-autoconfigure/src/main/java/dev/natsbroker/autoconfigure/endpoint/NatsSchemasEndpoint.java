@@ -5,6 +5,7 @@ import dev.natsbroker.spring.avro.SchemaVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -15,8 +16,9 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
  * Actuator endpoint for the Avro schemas in the bucket: {@code GET /actuator/natsschemas} lists the versions of all records, and {@code DELETE
  * /actuator/natsschemas/<record>/<id>} retires one.
  *
- * @since 0.6.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @Endpoint(id = "natsschemas")
 public final class NatsSchemasEndpoint {
     private final BucketSchemaRegistry registry;

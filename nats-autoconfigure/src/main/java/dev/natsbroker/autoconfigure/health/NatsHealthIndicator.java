@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -30,8 +31,9 @@ import org.springframework.boot.health.contributor.Health;
  * or the server denies a subject that the application needs.
  * Each check takes one round trip to the server, in which it also asks what the consumers of JetStream listeners have missed.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For the sake of Windows, callers close a file before they replace or delete it, or rename a directory above it.
  */
+@API(status = API.Status.STABLE)
 public interface Disk {
     /** The most that {@link #read} returns: the maximum size of an array. */
     int READ_BYTES_MAX = Integer.MAX_VALUE - 16;

@@ -10,6 +10,7 @@ import org.apiguardian.api.API;
  * An open file with positional access. Different threads may read and write concurrently. Interrupting a thread during I/O makes the JDK close
  * the file for all threads, so threads that use files must not be interrupted.
  */
+@API(status = API.Status.STABLE)
 public interface DiskFile extends AutoCloseable {
     /**
      * Reads into {@code target} from {@code position} on; returns the number of bytes read, which is less than requested only at the end of

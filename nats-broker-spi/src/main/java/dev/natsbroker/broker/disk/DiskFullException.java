@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.apiguardian.api.API;
 
 /** Thrown when there is no space for a write. The write may be retried once space is available. */
+@API(status = API.Status.STABLE)
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -2,12 +2,14 @@ package dev.natsbroker.broker.disk;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apiguardian.api.API;
 
 /**
  * Thrown when an fsync fails: everything written since the previous one must be considered lost, even if a retry succeeds. Network file
  * systems, and some with quotas, report a lack of space only here. This differs from a {@link DiskFullException}, whose write is known not to
  * have happened; here it is unknown which writes have. A caller that can rewrite all the data into a new file may continue as on a full disk.
  */
+@API(status = API.Status.STABLE)
 public final class LostWritesException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,5 @@
 /** The file layer: a port that real files and the simulated disk of the tests implement. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.disk;
 

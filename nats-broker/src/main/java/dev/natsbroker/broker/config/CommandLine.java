@@ -6,13 +6,17 @@ import dev.natsbroker.broker.config.flags.FlagDefinition;
 import dev.natsbroker.broker.config.flags.Flags;
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed command line of the server: the action, and the options that override the configuration file.
  *
  * <p>Flags, messages and exit statuses match nats-server. Immutable.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class CommandLine {
     private final Action action;
     private final String message;

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>nats-server uses the export with exactly the import's subject, and otherwise any export that covers it. Choosing the narrowest export
  * gives the same result in the first case, and in the second prevents a broad export from bypassing the restrictions of a narrow one.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ExportLookup {
     private ExportLookup() {}
 

@@ -9,7 +9,10 @@ import org.apiguardian.api.API;
  * The differences between the running options and those read for a reload.
  *
  * <p>Names and messages match nats-server's log. A change to an option that is not reloadable rejects the whole reload.
+ *
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class OptionsDifference {
     private final List<String> reloaded;
     private final List<String> refused;

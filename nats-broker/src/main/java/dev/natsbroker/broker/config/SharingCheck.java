@@ -9,9 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the imports of all accounts against the exports that they refer to. */
+/**
+ * Validates the imports of all accounts against the exports that they refer to.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class SharingCheck {
     private final Map<String, AccountOptions> accounts;
 

@@ -4,8 +4,14 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.apiguardian.api.API;
 
-/** The valid values of {@code cipher_suites} and {@code curve_preferences}, as in nats-server. */
+/**
+ * The valid values of {@code cipher_suites} and {@code curve_preferences}, as in nats-server.
+ *
+ * @hidden
+ */
+@API(status = API.Status.INTERNAL)
 public final class TlsNames {
     private static final List<String> SECURE_CIPHER_SUITES = List.of(
             "TLS_AES_128_GCM_SHA256",

@@ -4,12 +4,15 @@ import dev.natsbroker.broker.config.value.HostAndPortText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /**
  * The origin of a web page, or of a server that it may connect to: scheme, host and port in lower case.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc6454">RFC 6454</a>
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record WebOrigin(String scheme, String host, int port) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.runtime;
 
 import java.time.Instant;
+import org.apiguardian.api.API;
 
 /**
  * The broker's only source of time. All timers of a broker (pings, timeouts, expiry) use it, so that a test can advance time instead of
@@ -10,6 +11,7 @@ import java.time.Instant;
  * with {@link #nanoTime}. If a duration starts at a stored timestamp, {@link ClockWatch} reports by how much to adjust that timestamp. Timers
  * for a wall-clock time poll the clock ({@link Timers#towards}).
  */
+@API(status = API.Status.STABLE)
 public interface BrokerClock {
     /** A monotonic reading in nanoseconds; only differences are meaningful. */
     long nanoTime();

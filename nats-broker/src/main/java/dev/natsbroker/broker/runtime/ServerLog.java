@@ -8,6 +8,7 @@ import org.apiguardian.api.API;
  * The broker's operational log. Messages match those that operators' tools know from nats-server; the line format is up to the implementation.
  * Implementations are thread-safe and never throw.
  */
+@API(status = API.Status.STABLE)
 public interface ServerLog {
     /** The level of a line, with the label that nats-server prints for it. */
     enum Level {

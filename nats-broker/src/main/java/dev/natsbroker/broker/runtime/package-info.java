@@ -5,7 +5,7 @@
  * or the stream records the step ({@code MessageTimes}). A date in the future counts as now, and does not delay later messages. In a cluster, the
  * wall clock of JetStream is an {@code AgreedClock}, which {@code PeerClocks} keeps at the time of the majority.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.runtime;
 

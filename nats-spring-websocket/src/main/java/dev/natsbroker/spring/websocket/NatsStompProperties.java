@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.websocket;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
@@ -8,8 +9,9 @@ import org.springframework.util.unit.DataSize;
 /**
  * Properties of WebSocket messaging across instances.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @ConfigurationProperties("nats.stomp")
 public final class NatsStompProperties {
 

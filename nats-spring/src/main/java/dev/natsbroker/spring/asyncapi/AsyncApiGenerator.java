@@ -10,6 +10,7 @@ import io.nats.client.Connection;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
+import org.apiguardian.api.API;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,8 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
  * Generates the AsyncAPI 3 document of an application from its registered listeners and its declared streams. It asks no server.
  * Thread-safe.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class AsyncApiGenerator {
 
     private final NatsListenerEndpointRegistry listeners;

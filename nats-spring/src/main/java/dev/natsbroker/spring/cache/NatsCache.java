@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
@@ -22,8 +23,9 @@ import org.springframework.cache.support.NullValue;
  * independently. NATS errors are thrown as {@link NatsException}, and Spring's {@code CacheErrorHandler} decides whether an unavailable cache
  * is an error or a miss. Thread-safe.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class NatsCache extends AbstractValueAdaptingCache {
     private static final int CREATE_ATTEMPTS = 3;
 

@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +18,9 @@ import org.springframework.util.Assert;
 /**
  * Endpoint for an auth callout method. Configure it, then add it to the listener registry.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
     private static final Logger log = LoggerFactory.getLogger(AuthCalloutEndpoint.class);
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.BeanExpressionContext;
@@ -21,8 +22,9 @@ import org.springframework.util.StringUtils;
  * Resolves annotation attributes. All are strings that may contain <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions; an
  * empty string means that the attribute is not set. Error messages name the attribute.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class AttributeResolver {
     private final ConfigurableBeanFactory beanFactory;
     private final BeanExpressionContext expressions;

@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -16,8 +17,9 @@ import org.springframework.messaging.handler.annotation.SendTo;
  * @param name its name
  * @param targetClass the class behind the proxy
  * @param values resolves annotation attributes
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record ListenerBean(Object bean, String name, Class<?> targetClass, AttributeResolver values) {
     /**
      * Returns the methods that have the annotation (directly, as a meta-annotation, from an interface or repeated), each with all its

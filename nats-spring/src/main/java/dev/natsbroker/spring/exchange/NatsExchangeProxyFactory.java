@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -21,8 +22,9 @@ import org.springframework.util.Assert;
 /**
  * Creates client proxies for interfaces with {@link NatsExchange} methods. Thread-safe.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class NatsExchangeProxyFactory {
     private final Function<String, NatsOperations> operations;
     private final UnaryOperator<String> placeholders;

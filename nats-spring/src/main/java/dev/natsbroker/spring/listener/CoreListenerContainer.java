@@ -8,6 +8,7 @@ import io.nats.client.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +17,9 @@ import org.slf4j.LoggerFactory;
  * Listener container for core NATS subjects. It unsubscribes when paused or stopped: messages already received are processed, and later
  * messages go to other members of its queue group, if any.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(CoreListenerContainer.class);
 

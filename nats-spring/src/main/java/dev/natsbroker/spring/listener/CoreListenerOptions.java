@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
@@ -22,8 +23,9 @@ import org.springframework.util.Assert;
  * @param pendingMessagesMax maximum number of pending messages in memory, 0 for no limit
  * @param pendingBytesMax maximum number of pending bytes in memory, 0 for no limit
  * @param includeExceptionMessage whether error replies reveal the message of an unexpected exception
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record CoreListenerOptions(
         List<SubjectPattern> subjects,
         @Nullable String queue,

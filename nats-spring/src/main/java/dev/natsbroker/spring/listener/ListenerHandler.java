@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Callback that a container invokes for each message. Must be thread-safe if the listener's concurrency is above 1.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 @FunctionalInterface
 public interface ListenerHandler {
     /**

@@ -13,13 +13,15 @@ import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the processing of messages with Micrometer; continues the sender's trace. Thread-safe.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class MicrometerListenerObservation implements ListenerObservation {
     private final ObservationRegistry registry;
     private final ProcessObservations observations;

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.object;
 
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -15,8 +16,9 @@ import org.springframework.core.io.ResourceLoader;
  * with the context before other beans are created, so that it also works in {@code @Value}. The template is obtained for the first such
  * resource; no connection is made until the resource is used.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class ObjectStoreProtocolResolver
         implements ProtocolResolver, ResourceLoaderAware, BeanFactoryPostProcessor {
     /** Scheme of the locations. */

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.outbox.table.Tables;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,8 +13,9 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Deletes the old rows of an inbox at the start and then each minute, on a thread of its own. Started and stopped by one thread at a time.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class InboxPruner implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(InboxPruner.class);
     private static final Duration INTERVAL = Duration.ofMinutes(1);

@@ -29,8 +29,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Records handled messages in the table {@code nats_inbox}, and writes results to the outbox in the same database. Thread-safe.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class JdbcInbox implements Inbox {
     private static final TransactionDefinition NEW_TRANSACTION =
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);

@@ -43,7 +43,9 @@ public final class JdbcOutbox implements Outbox {
      * Creates an outbox for the messages of one connection.
      *
      * @param observations observe the writing of each message, which is stored with the trace headers that they add
+     * @hidden
      */
+    @API(status = API.Status.INTERNAL)
     public JdbcOutbox(OutboxDatabase database, NatsConnectionFactory connections, SendObservations observations) {
         this.database = database;
         this.writer = new RowWriter(database, this::rowsOf);

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.outbox.table.RelayLease;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
@@ -10,8 +11,9 @@ import org.springframework.context.SmartLifecycle;
  * A commit wakes that of its instance, which takes a lease in the database and publishes the rows of all instances until none is due. If the
  * lease is taken, its holder publishes them. Started and stopped by one thread at a time.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class OutboxRelay implements SmartLifecycle {
     /** The lifecycle phase: after the connections and the declared streams, and before all that may publish. */
     public static final int PHASE = DefaultNatsConnectionFactory.PHASE + 2000;

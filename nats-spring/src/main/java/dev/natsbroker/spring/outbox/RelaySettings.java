@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /**
  * The times of a relay.
@@ -8,8 +9,9 @@ import java.time.Duration;
  * @param pollInterval how often it looks for rows that no commit of this instance has announced; positive
  * @param lease how long other instances wait for a relay that has died or hangs while it publishes; at least 1 s
  * @param publishTimeout how long it waits for a stream's acknowledgement
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record RelaySettings(Duration pollInterval, Duration lease, Duration publishTimeout) {
     /** Checks the ranges. */
     public RelaySettings {

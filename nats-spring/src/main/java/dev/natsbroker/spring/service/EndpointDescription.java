@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.service;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /**
  * Describes a service endpoint for discovery.
@@ -9,8 +10,9 @@ import java.util.Map;
  * @param subject the subject as subscribed, wildcards for placeholders
  * @param queueGroup its queue group, empty for none
  * @param metadata arbitrary metadata
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record EndpointDescription(String name, String subject, String queueGroup, Map<String, String> metadata) {
     /** Validates the name according to ADR-32. */
     public EndpointDescription {

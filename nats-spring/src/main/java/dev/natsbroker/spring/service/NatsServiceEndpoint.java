@@ -16,8 +16,9 @@ import org.springframework.util.Assert;
 /**
  * Listener endpoint for a whole service. Add the service's endpoints, then add it to the listener registry.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class NatsServiceEndpoint implements NatsListenerEndpoint {
     private static final Pattern LITERAL_SUBJECT = Pattern.compile("[^.*>{}\\s]+(\\.[^.*>{}\\s]+)*");
 

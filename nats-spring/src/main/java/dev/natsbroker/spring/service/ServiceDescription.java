@@ -2,6 +2,7 @@ package dev.natsbroker.spring.service;
 
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.springframework.util.Assert;
 
 /**
@@ -11,8 +12,9 @@ import org.springframework.util.Assert;
  * @param version a semantic version
  * @param description a human-readable description, may be empty
  * @param metadata arbitrary metadata
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record ServiceDescription(String name, String version, String description, Map<String, String> metadata) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");
     private static final Pattern VERSION =

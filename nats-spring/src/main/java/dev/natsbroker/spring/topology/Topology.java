@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param streams the streams, including those that back buckets, by name
  * @param consumers consumers
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record Topology(Map<String, StreamConfiguration> streams, List<ConsumerDeclaration> consumers) {
     /** Copies both collections. */
     public Topology {

@@ -41,8 +41,9 @@ import org.springframework.context.SmartLifecycle;
  * is unavailable or unresponsive, or JetStream is temporarily unavailable, e.g. while a cluster starts or elects a leader. After the timeout,
  * startup continues, and provisioning is retried periodically in the background until it succeeds; failures are logged.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class TopologyProvisioner implements SmartLifecycle {
     /** The lifecycle phase: after the connections, before the listeners. */
     public static final int PHASE = DefaultNatsConnectionFactory.PHASE + 1000;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config.conf;
 
 import dev.natsbroker.broker.text.UrlSecrets;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * Thrown for an invalid configuration.
@@ -9,6 +10,7 @@ import java.util.List;
  * <p>The messages match nats-server's, since operators and tools search for them. A syntax error is reported alone, while all invalid values
  * are reported together, along with any warnings.
  */
+@API(status = API.Status.STABLE)
 public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.apiguardian.api.API;
 
 /** The source of configuration files. */
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface ConfigFiles {
 

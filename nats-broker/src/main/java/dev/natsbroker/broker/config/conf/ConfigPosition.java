@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config.conf;
 
+import org.apiguardian.api.API;
+
 /**
  * A position in a configuration file, counted as nats-server does.
  *
@@ -7,6 +9,7 @@ package dev.natsbroker.broker.config.conf;
  * @param line line, from 1
  * @param column byte in the line: from 0 on the first line, from 1 on the others
  */
+@API(status = API.Status.STABLE)
 public record ConfigPosition(String file, int line, int column) {
 
     /** {@code file:line:column}. */

@@ -1,5 +1,5 @@
 /** The nats.conf parser, which turns text into a tree of values with their positions. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.config.conf;
 

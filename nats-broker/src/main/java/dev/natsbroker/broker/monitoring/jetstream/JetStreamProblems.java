@@ -20,7 +20,6 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Lists JetStream's problems, identically for {@code /healthz}, {@code /jsz} and the application's health. */
-@API(status = API.Status.STABLE)
 public final class JetStreamProblems {
     private JetStreamProblems() {}
 

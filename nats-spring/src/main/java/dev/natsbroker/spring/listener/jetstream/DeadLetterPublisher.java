@@ -6,12 +6,14 @@ import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterSender;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /**
  * Publishes messages that could not be processed, with headers that describe the failure. Calls block. Thread-safe.
  *
- * @since 0.2.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class DeadLetterPublisher {
     private final DeadLetterSender sender;
 

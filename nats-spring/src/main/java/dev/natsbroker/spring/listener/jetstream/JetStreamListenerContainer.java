@@ -73,7 +73,12 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     private volatile boolean hasRun;
     private volatile OtherListeners others = OtherListeners.NONE;
 
-    /** Creates a container that handles messages one by one. */
+    /**
+     * Creates a container that handles messages one by one.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public JetStreamListenerContainer(
             NatsConnectionFactory connectionFactory,
             ConsumerSettings consumer,
@@ -83,7 +88,12 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         this(connectionFactory, consumer, settings, autoStartup, new Worker.Handlers(handler, null));
     }
 
-    /** Creates a container that handles messages in batches. */
+    /**
+     * Creates a container that handles messages in batches.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public JetStreamListenerContainer(
             NatsConnectionFactory connectionFactory,
             ConsumerSettings consumer,

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.api.KeyValueWatchOption;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param retryInterval interval between attempts to watch
  * @param autoStartup whether to start with the application context
  * @param shutdownTimeout maximum time to wait for a running handler when the listener stops
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public record KeyValueListenerOptions(
         String bucket,
         List<SubjectPattern> keys,

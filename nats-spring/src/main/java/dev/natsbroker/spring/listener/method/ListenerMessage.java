@@ -3,6 +3,7 @@ package dev.natsbroker.spring.listener.method;
 import dev.natsbroker.spring.support.converter.Tombstones;
 import java.util.HashMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
@@ -13,8 +14,9 @@ import org.springframework.messaging.MessageHeaders;
  *
  * <p>Read by the thread that handles the message and, later, by the thread that completes its result.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public abstract class ListenerMessage implements Message<Object> {
     private volatile @Nullable MessageHeaders headers;
 

@@ -6,13 +6,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /**
  * A subject with wildcards ({@code *}, {@code >}) and placeholders: {@code {region}} is one token, {@code {*path}} at the end is
  * one or more tokens. {@code orders.{region}.{*path}} subscribes to {@code orders.*.>}. Immutable.
  *
- * @since 0.1.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class SubjectPattern {
     private final String pattern;
     private final String subject;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -15,8 +16,9 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Finds the converters of an application: its beans, and those for the formats whose libraries are on its class path.
  *
- * @since 0.4.0
+ * @hidden
  */
+@API(status = API.Status.INTERNAL)
 public final class PayloadFormats {
     static final String JACKSON = "tools.jackson.databind.json.JsonMapper";
     static final String AVRO_VALIDATOR = "org.apache.avro.util.ClassSecurityValidator";

@@ -7,11 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/**
- * Properties that apply to all bindings of the binder.
- *
- * @since 0.2.0
- */
+/** Properties that apply to all bindings of the binder. */
 @ConfigurationProperties("spring.cloud.stream.nats.binder")
 public class NatsBinderProperties {
     /** Provisioning mode for the streams of destinations. */

@@ -4,11 +4,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.cloud.stream.binder.BinderSpecificPropertiesProvider;
 
-/**
- * NATS-specific properties of a binding. The annotation is for the defaults of all bindings, which have the same names.
- *
- * @since 0.2.0
- */
+/** NATS-specific properties of a binding. The annotation is for the defaults of all bindings, which have the same names. */
 @ConfigurationProperties("spring.cloud.stream.nats.default")
 public class NatsBindingProperties implements BinderSpecificPropertiesProvider {
     /** Input bindings. */

@@ -6,11 +6,7 @@ import io.nats.client.api.DeliverPolicy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * NATS-specific properties of an input binding, in addition to the common consumer properties.
- *
- * @since 0.2.0
- */
+/** NATS-specific properties of an input binding, in addition to the common consumer properties. */
 public class NatsConsumerProperties {
     /** Whether to subscribe with core NATS instead of JetStream. */
     private boolean core;

@@ -5,11 +5,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.stream.binder.AbstractExtendedBindingProperties;
 import org.springframework.cloud.stream.binder.BinderSpecificPropertiesProvider;
 
-/**
- * NATS-specific binding properties, by binding name.
- *
- * @since 0.2.0
- */
+/** NATS-specific binding properties, by binding name. */
 @ConfigurationProperties("spring.cloud.stream.nats")
 public class NatsExtendedBindingProperties
         extends AbstractExtendedBindingProperties<

@@ -3,11 +3,7 @@ package dev.natsbroker.spring.cloud.stream.properties;
 import dev.natsbroker.spring.topology.Provision;
 import org.jspecify.annotations.Nullable;
 
-/**
- * NATS-specific properties of an output binding, in addition to the common producer properties.
- *
- * @since 0.2.0
- */
+/** NATS-specific properties of an output binding, in addition to the common producer properties. */
 public class NatsProducerProperties {
     /** Whether to publish with core NATS instead of JetStream. */
     private boolean core;

@@ -1,5 +1,5 @@
 /** Configuration properties of the binder and its bindings. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.properties;
 
