@@ -36,7 +36,7 @@ class PublicApiTest {
 
     @Test
     void shouldDocumentExactlyTheApi() {
-        assertThat(elements(POM, "sourceFileInclude").filter(file -> !isHiddenFromJavadoc(file)))
+        assertThat(elements(POM, "sourceFileInclude"))
                 .as("includes of Javadoc in pom.xml")
                 .containsExactlyInAnyOrderElementsOf(api().stream()
                         .map(name -> name.replace('.', '/') + ".java")
@@ -61,11 +61,6 @@ class PublicApiTest {
         assertThat(leaks)
                 .as("members of the API with internal types: make the type API, or mark the member as internal")
                 .isEmpty();
-    }
-
-    private static boolean isHiddenFromJavadoc(String file) {
-        return !file.contains("*")
-                && SourceTree.read(Path.of("src/main/java", file)).contains("\n * @hidden");
     }
 
     /** The packages of the API, each with {@code .*}, and the types of the API in other packages. */
