@@ -49,7 +49,7 @@ class NatsTransactionConfiguration {
         Outbox outbox = outboxes.getIfAvailable();
         TransactionalPublisher publisher;
         if (outbox == null) {
-            MissingOutbox.check(context, properties.getOutbox());
+            MissingOutbox.check(context);
             MessagePort port = properties.getAfterCommit() == AfterCommitTarget.CORE
                     ? RetryingPort.toSubscribers(nats, connections, properties.getAfterCommitTimeout())
                     : RetryingPort.toStreams(jetStream, connections, properties.getAfterCommitTimeout());

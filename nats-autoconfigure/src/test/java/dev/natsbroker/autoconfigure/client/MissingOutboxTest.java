@@ -5,28 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 
 @Tag("full")
-@ExtendWith(OutputCaptureExtension.class)
 class MissingOutboxTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
-
-    private static final String WARNING = "keeps messages in memory";
 
     private final DataSource database =
             new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -50,7 +43,7 @@ class MissingOutboxTest {
 
     @Test
     void shouldFailIfAnOutboxWasMeant() {
-        assertFails(withTables(publishing), "the database has the outbox's tables");
+        assertFails(withTables(publishing), "the application has a database");
         assertFails(publishing.withPropertyValues("nats.outbox.lease=5s"), "other properties below nats.outbox");
         assertFails(publishing.withPropertyValues("nats.outbox.enabled=true"), "there is no outbox");
     }
@@ -59,34 +52,25 @@ class MissingOutboxTest {
     void shouldFailAPublisherThatIsMadeAfterTheStart() {
         withTables(NATS.contextRunner())
                 .run(context -> assertThatThrownBy(() -> context.getBean(TransactionalPublisher.class))
-                        .hasStackTraceContaining("the database has the outbox's tables"));
+                        .hasStackTraceContaining("the application has a database"));
     }
 
     @Test
-    void shouldWarnOnceWithoutTables(CapturedOutput log) {
-        assertStarts(publishing.withBean(DataSource.class, () -> database));
-
-        assertThat(log.getAll()).containsOnlyOnce(WARNING);
+    void shouldFailWithADatabaseWithoutTables() {
+        assertFails(publishing.withBean(DataSource.class, () -> database), "set nats.outbox.enabled=true, or to false");
     }
 
     @Test
-    void shouldStartWhileTheDatabaseIsUnreachable(CapturedOutput log) {
-        assertStarts(publishing.withBean(DataSource.class, () -> new DriverManagerDataSource() {
-            @Override
-            public Connection getConnection() throws SQLException {
-                throw new SQLException("Connection refused");
-            }
-        }));
-
-        assertThat(log.getAll()).containsOnlyOnce(WARNING);
+    void shouldFailWithTransactionsOfAnotherKindOfDatabase() {
+        assertFails(
+                publishing.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database)),
+                "set nats.outbox.enabled=true, or to false");
     }
 
     @Test
-    void shouldBeSilentIfNothingIsInDoubt(CapturedOutput log) {
+    void shouldStartIfNothingIsInDoubt() {
         assertStarts(withTables(publishing).withPropertyValues("nats.outbox.enabled=false", "nats.outbox.lease=5s"));
         assertStarts(withTables(NATS.contextRunner()));
         assertStarts(publishing);
-
-        assertThat(log.getAll()).doesNotContain(WARNING);
     }
 }
