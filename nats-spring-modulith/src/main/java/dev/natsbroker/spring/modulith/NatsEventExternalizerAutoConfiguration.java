@@ -10,6 +10,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.ExternalizationMode;
 import org.springframework.modulith.events.config.EventExternalizationAutoConfiguration;
@@ -35,18 +36,25 @@ public final class NatsEventExternalizerAutoConfiguration {
     EventExternalizerModuleListener natsEventExternalizer(
             EventExternalizationConfiguration configuration,
             JetStreamOperations jetStream,
-            ListableBeanFactory beanFactory) {
-        warnOfLosses(beanFactory);
+            ListableBeanFactory beanFactory,
+            Environment environment) {
+        requireRegistry(beanFactory, environment);
+        warnOfReactiveTransactions(beanFactory);
         return new EventExternalizerModuleListener(
                 configuration, new JetStreamTransport(configuration, jetStream, beanFactory));
     }
 
-    /** Only warns, because Spring Modulith allows both, and the application's other events may be safe. */
-    private static void warnOfLosses(ListableBeanFactory beans) {
-        if (!has(beans, EventPublicationRepository.class)) {
-            log.warn("Spring Modulith has no registry of publications, so a crash or a failed publish loses an"
-                    + " externalized event; add spring-modulith-starter-jdbc, or the starter for your database");
+    private static void requireRegistry(ListableBeanFactory beans, Environment environment) {
+        if (!has(beans, EventPublicationRepository.class)
+                && environment.getProperty("nats.outbox.enabled", Boolean.class, true)) {
+            throw new IllegalStateException("Spring Modulith has no registry of publications, so a crash or a failed"
+                    + " publish would lose an externalized event; add spring-modulith-starter-jdbc, or the starter for"
+                    + " your database, or set nats.outbox.enabled=false to accept that");
         }
+    }
+
+    /** Only warns, because the application's events may all come from its blocking transactions. */
+    private static void warnOfReactiveTransactions(ListableBeanFactory beans) {
         if (has(beans, ReactiveTransactionManager.class)) {
             log.warn(
                     "Spring Modulith does not record the events of reactive transactions, and those can be lost; publish"

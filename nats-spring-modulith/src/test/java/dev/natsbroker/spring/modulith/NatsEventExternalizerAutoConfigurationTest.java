@@ -22,12 +22,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.config.EventExternalizationAutoConfiguration;
 import org.springframework.modulith.events.support.EventExternalizerModuleListener;
@@ -74,6 +71,7 @@ class NatsEventExternalizerAutoConfigurationTest {
                 .withConfiguration(AutoConfigurations.of(
                         EventExternalizationAutoConfiguration.class, NatsEventExternalizerAutoConfiguration.class))
                 .withUserConfiguration(Application.class)
+                .withPropertyValues("nats.outbox.enabled=false")
                 .withBean(
                         JetStreamOperations.class,
                         () -> new JetStreamTemplate(new Fixed(connection), CONVERTERS, LIMIT, SendObservations.NONE));
@@ -88,9 +86,13 @@ class NatsEventExternalizerAutoConfigurationTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void shouldWarnWithoutARegistry(CapturedOutput log) {
-        application(null).run(context -> assertThat(log.getAll()).contains("has no registry of publications"));
+    void shouldNotStartWithoutARegistry() {
+        application(null)
+                .withPropertyValues("nats.outbox.enabled=")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("has no registry of publications", "nats.outbox.enabled=false"));
     }
 
     @Test
