@@ -33,6 +33,7 @@ import org.springframework.context.annotation.Configuration;
         properties = {
             "spring.main.banner-mode=off",
             "nats.connect-timeout=10s",
+            "spring.application.name=shop",
             "nats.cache.enabled=true",
             "nats.jetstream.provision-timeout=60s",
             "nats.jetstream.streams.ORDERS.subjects=orders.*",

@@ -43,6 +43,7 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.key-value-buckets.orders.history=5",
             "nats.jetstream.key-value-buckets.watched.history=1",
             "nats.jetstream.object-store-buckets.files.description=for people",
+            "spring.application.name=shop",
             "nats.cache.enabled=true",
             "nats.cache.time-to-live=1m",
             "nats.lock.lease=5m"

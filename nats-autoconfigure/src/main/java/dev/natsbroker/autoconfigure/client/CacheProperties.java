@@ -18,8 +18,10 @@ public class CacheProperties {
     /** Whether to store caches in NATS. */
     private boolean enabled = false;
 
-    /** Name of the bucket for caches. */
+    /** Name of the bucket for caches. If set, applications that name the same bucket share them. */
     private String bucket = "cache";
+
+    private boolean isBucketChosen;
 
     /** Time to live of an entry, in whole seconds. No expiry by default. */
     private @Nullable Duration timeToLive;
@@ -47,6 +49,11 @@ public class CacheProperties {
 
     public void setBucket(String bucket) {
         this.bucket = bucket;
+        this.isBucketChosen = true;
+    }
+
+    boolean isBucketChosen() {
+        return isBucketChosen;
     }
 
     public @Nullable Duration getTimeToLive() {

@@ -35,7 +35,10 @@ public final class NatsCacheAutoConfiguration {
     @ConditionalOnMissingBean
     NatsCacheConfiguration natsCacheConfiguration(NatsProperties properties) {
         CacheProperties cache = properties.getCache();
-        NatsCacheConfiguration configuration = NatsCacheConfiguration.defaults().withBucket(cache.getBucket());
+        NatsCacheConfiguration configuration = NatsCacheConfiguration.defaults();
+        if (cache.isBucketChosen()) {
+            configuration = configuration.withBucket(cache.getBucket());
+        }
         if (cache.getTimeToLive() != null) {
             configuration = configuration.withTimeToLive(cache.getTimeToLive());
         }

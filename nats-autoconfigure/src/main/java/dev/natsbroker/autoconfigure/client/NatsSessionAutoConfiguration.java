@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.session.NatsSessionRepository;
 import java.time.Duration;
+import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -15,6 +16,7 @@ import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 
@@ -44,10 +46,22 @@ public final class NatsSessionAutoConfiguration {
 
     @Bean
     NatsSessionRepository sessionRepository(
-            KeyValueOperations keyValue, NatsProperties properties, ObjectProvider<SessionTimeout> configured) {
+            KeyValueOperations keyValue,
+            NatsProperties properties,
+            ObjectProvider<SessionTimeout> configured,
+            Environment environment) {
         SessionTimeout timeout = configured.getIfAvailable();
-        Duration limit = timeout == null ? null : timeout.getTimeout();
-        return new NatsSessionRepository(
-                keyValue, properties.getSession().getBucket(), limit == null ? DEFAULT_TIMEOUT : limit);
+        Duration limit = Objects.requireNonNullElse(timeout == null ? null : timeout.getTimeout(), DEFAULT_TIMEOUT);
+        SessionStoreProperties session = properties.getSession();
+        if (session.isBucketChosen()) {
+            return new NatsSessionRepository(keyValue, session.getBucket(), limit);
+        }
+        String name = environment.getProperty("spring.application.name", "");
+        if (name.isBlank()) {
+            throw new IllegalStateException(
+                    "spring.application.name is not set, so a login at another application would"
+                            + " be valid in this one; set it, or name a bucket with nats.session.bucket");
+        }
+        return NatsSessionRepository.ofApplication(keyValue, name, limit);
     }
 }

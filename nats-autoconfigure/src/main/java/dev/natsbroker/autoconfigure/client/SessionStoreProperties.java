@@ -12,8 +12,10 @@ public class SessionStoreProperties {
     /** Whether to store web sessions in NATS, unless Spring Session has another store. */
     private boolean enabled = true;
 
-    /** Name of the bucket for sessions. */
+    /** Name of the bucket for sessions. If set, applications that name the same bucket share them. */
     private String bucket = "sessions";
+
+    private boolean isBucketChosen;
 
     public boolean isEnabled() {
         return enabled;
@@ -29,5 +31,10 @@ public class SessionStoreProperties {
 
     public void setBucket(String bucket) {
         this.bucket = bucket;
+        this.isBucketChosen = true;
+    }
+
+    boolean isBucketChosen() {
+        return isBucketChosen;
     }
 }

@@ -18,10 +18,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
@@ -33,7 +35,7 @@ class NatsCacheAutoConfigurationTest {
 
     private final ApplicationContextRunner contextRunner = NATS.contextRunner(
                     NatsCacheAutoConfiguration.class, CacheAutoConfiguration.class)
-            .withPropertyValues("nats.cache.enabled=true");
+            .withPropertyValues("nats.cache.enabled=true", "spring.application.name=shop");
 
     private static NatsCacheConfiguration configurationOf(NatsCacheManager manager, String cache) {
         return ((NatsCache) Objects.requireNonNull(manager.getCache(cache))).getConfiguration();
@@ -54,6 +56,50 @@ class NatsCacheAutoConfigurationTest {
                 assertThat(second.getBean(Squares.class).calls()).isZero();
             });
         });
+    }
+
+    private static Cache users(ApplicationContext application) {
+        return Objects.requireNonNull(application.getBean(CacheManager.class).getCache("users"));
+    }
+
+    @Test
+    void shouldKeepTheEntriesOfApplicationsApart() {
+        contextRunner.run(shop -> contextRunner
+                .withPropertyValues("spring.application.name=pay roll")
+                .withBean(NatsCacheConfiguration.class, NatsCacheConfiguration::defaults)
+                .run(payroll -> {
+                    users(shop).put(7, "customer");
+                    assertThat(users(payroll).get(7)).isNull();
+
+                    users(payroll).put(7, "accountant");
+                    users(shop).clear();
+                    assertThat(users(payroll).get(7, String.class)).isEqualTo("accountant");
+                    assertThat(shop.getBean(Connection.class).keyValue("cache").keys())
+                            .contains("app=pay=20roll.users.7");
+                }));
+    }
+
+    @Test
+    void shouldShareABucketThatIsNamed() {
+        ApplicationContextRunner sharing = contextRunner.withPropertyValues("nats.cache.bucket=cache");
+        sharing.run(shop -> sharing.withPropertyValues("spring.application.name=")
+                .run(other -> {
+                    users(shop).put(8, "customer");
+
+                    assertThat(users(other).get(8, String.class)).isEqualTo("customer");
+                    assertThat(shop.getBean(Connection.class).keyValue("cache").keys())
+                            .contains("users.8");
+                }));
+    }
+
+    @Test
+    void shouldNotStartWithoutANameOrABucket() {
+        contextRunner
+                .withPropertyValues("spring.application.name=")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("spring.application.name", "nats.cache.bucket"));
     }
 
     @Test

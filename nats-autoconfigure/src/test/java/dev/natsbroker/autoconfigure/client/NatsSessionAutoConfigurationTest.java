@@ -3,9 +3,12 @@ package dev.natsbroker.autoconfigure.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
+import dev.natsbroker.spring.session.NatsSession;
 import dev.natsbroker.spring.session.NatsSessionRepository;
+import io.nats.client.Connection;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,7 +39,8 @@ class NatsSessionAutoConfigurationTest {
                     NatsAutoConfiguration.class,
                     NatsSessionAutoConfiguration.class,
                     SessionAutoConfiguration.class))
-            .withPropertyValues(ClientFixture.properties(NATS.broker()));
+            .withPropertyValues(ClientFixture.properties(NATS.broker()))
+            .withPropertyValues("spring.application.name=shop");
 
     private interface Page {
         void serve(HttpServletRequest request);
@@ -77,6 +81,55 @@ class NatsSessionAutoConfigurationTest {
                     Objects.requireNonNull(cookie),
                     request -> assertThat(request.getSession(false)).isNull());
         });
+    }
+
+    private static String signIn(ApplicationContext application) {
+        NatsSessionRepository sessions = application.getBean(NatsSessionRepository.class);
+        NatsSession session = sessions.createSession();
+        sessions.save(session);
+        return session.getId();
+    }
+
+    private static boolean knows(ApplicationContext application, String id) {
+        return application.getBean(NatsSessionRepository.class).findById(id) != null;
+    }
+
+    @Test
+    void shouldNotKnowTheSessionOfAnotherApplication() {
+        contextRunner.run(shop -> {
+            String id = signIn(shop);
+
+            for (String other : List.of("spring.application.name=payroll", "nats.session.bucket=sessions")) {
+                contextRunner.withPropertyValues(other).run(payroll -> {
+                    assertThat(knows(payroll, id)).isFalse();
+                    assertThat(knows(payroll, "app=shop." + id)).isFalse();
+                });
+            }
+            assertThat(knows(shop, id)).isTrue();
+        });
+    }
+
+    @Test
+    void shouldShareABucketThatIsNamed() {
+        WebApplicationContextRunner sharing = contextRunner.withPropertyValues("nats.session.bucket=sessions");
+        sharing.run(shop -> {
+            String id = signIn(shop);
+
+            assertThat(shop.getBean(Connection.class).keyValue("sessions").keys())
+                    .contains(id);
+            sharing.withPropertyValues("spring.application.name=")
+                    .run(other -> assertThat(knows(other, id)).isTrue());
+        });
+    }
+
+    @Test
+    void shouldNotStartWithoutANameOrABucket() {
+        contextRunner
+                .withPropertyValues("spring.application.name=")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("spring.application.name", "nats.session.bucket"));
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.nats.client.api.KeyValueConfiguration;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a bucket that belongs to one cache: keys that begin with the cache's name. Immutable. */
+/** The part of a bucket that belongs to one cache: keys that begin with its prefix. Immutable. */
 final class CacheEntries {
     private static final Duration MARKER = Duration.ofSeconds(10);
 
@@ -16,10 +16,10 @@ final class CacheEntries {
     private final KeyValueBucket<byte[]> bucket;
     private final String prefix;
 
-    CacheEntries(KeyValueOperations keyValue, String bucketName, String cacheName) {
+    CacheEntries(KeyValueOperations keyValue, String bucketName, String prefix) {
         this.keyValue = keyValue;
         this.bucket = keyValue.bucket(bucketName, byte[].class);
-        this.prefix = CacheKeys.encode(cacheName) + ".";
+        this.prefix = prefix;
     }
 
     KeyValueBucket<byte[]> bucket() {

@@ -16,8 +16,8 @@ import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 
 /**
- * A Spring cache that stores its entries in a key-value bucket under {@code cacheName.key}. Both parts are encoded: a key is identified by its
- * {@code toString()}, characters not allowed in bucket keys are escaped as {@code =XX}, and very long keys are hashed.
+ * A Spring cache that stores its entries in a key-value bucket under {@code cacheName.key}, and in the default bucket under
+ * {@code app=name.cacheName.key}. {@link CacheKeys} encodes the key.
  *
  * <p>{@code get(key, Callable)} and {@code retrieve(key, Supplier)} synchronize the loading of a key within this JVM; other JVMs load
  * independently. NATS errors are thrown as {@link NatsException}, and Spring's {@code CacheErrorHandler} decides whether an unavailable cache
@@ -40,6 +40,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
 
     NatsCache(
             String name,
+            String keyPrefix,
             NatsCacheConfiguration configuration,
             KeyValueOperations keyValue,
             PayloadConverters converters,
@@ -48,7 +49,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         super(configuration.cacheNulls());
         this.name = name;
         this.configuration = configuration;
-        this.entries = new CacheEntries(keyValue, configuration.bucket(), name);
+        this.entries = new CacheEntries(keyValue, configuration.bucket(), keyPrefix);
         this.values = new CacheValues(name, converters, configuration.valueType());
         this.executor = executor;
         this.loadWait = loadWait;

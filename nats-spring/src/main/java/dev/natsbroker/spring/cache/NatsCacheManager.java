@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cache;
 
+import dev.natsbroker.spring.bucket.KeyTokens;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import java.time.Duration;
@@ -9,6 +10,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractCacheManager;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
@@ -16,7 +19,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  *
  * @since 0.1.0
  */
-public final class NatsCacheManager extends AbstractCacheManager {
+public final class NatsCacheManager extends AbstractCacheManager implements EnvironmentAware {
     private static final Duration LOAD_WAIT = Duration.ofSeconds(30);
 
     private final KeyValueOperations keyValue;
@@ -26,6 +29,7 @@ public final class NatsCacheManager extends AbstractCacheManager {
     private Executor executor = new SimpleAsyncTaskExecutor("nats-cache-");
     private Duration loadWait = LOAD_WAIT;
     private boolean dynamic = true;
+    private @Nullable String applicationName;
 
     /** Creates a manager that creates caches on demand, all with the same configuration. */
     public NatsCacheManager(
@@ -66,8 +70,23 @@ public final class NatsCacheManager extends AbstractCacheManager {
         this.loadWait = loadWait;
     }
 
+    /** Sets the application to which the entries in the default bucket belong; for a bean, {@code spring.application.name} by default. */
+    public void setApplicationName(String applicationName) {
+        this.applicationName = applicationName;
+    }
+
+    @Override
+    public void setEnvironment(Environment environment) {
+        if (applicationName == null) {
+            applicationName = environment.getProperty("spring.application.name");
+        }
+    }
+
     @Override
     protected Collection<? extends Cache> loadCaches() {
+        if (dynamic && !defaults.isBucketChosen()) {
+            requireApplicationName();
+        }
         return configured.entrySet().stream()
                 .map(entry -> newCache(entry.getKey(), entry.getValue()))
                 .toList();
@@ -79,6 +98,18 @@ public final class NatsCacheManager extends AbstractCacheManager {
     }
 
     private NatsCache newCache(String name, NatsCacheConfiguration configuration) {
-        return new NatsCache(name, configuration, keyValue, converters, executor, loadWait);
+        String owner = configuration.isBucketChosen() ? "" : KeyTokens.prefixOf(requireApplicationName());
+        String prefix = owner + KeyTokens.encode(name) + ".";
+        return new NatsCache(name, prefix, configuration, keyValue, converters, executor, loadWait);
+    }
+
+    private String requireApplicationName() {
+        if (applicationName == null || applicationName.isBlank()) {
+            throw new IllegalStateException("spring.application.name is not set, so this application's caches cannot be"
+                    + " told from those of others in the bucket '" + NatsCacheConfiguration.DEFAULT_BUCKET
+                    + "'; set it, or name a bucket with nats.cache.bucket. In code, call setApplicationName, or"
+                    + " withBucket on the configuration");
+        }
+        return applicationName;
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.session;
 
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.InvalidNameException;
+import dev.natsbroker.spring.bucket.KeyTokens;
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueOperations;
@@ -35,21 +36,32 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
 
     private final KeyValueOperations keyValue;
     private final KeyValueBucket<byte[]> bucket;
+    private final String prefix;
     private final Duration timeout;
     private final SerializationDelegate serialization =
             new SerializationDelegate(Objects.requireNonNull(ClassUtils.getDefaultClassLoader()));
 
     /**
-     * Creates a repository for the given bucket.
+     * Creates a repository for the given bucket, whose sessions are valid in every application that names it.
      *
      * @param bucketName the bucket, which is created with the first session if missing; an existing bucket needs a history of 1 and a limit
      *     marker
      * @param timeout the maximum inactive interval of new sessions; zero or negative for no expiration
      */
     public NatsSessionRepository(KeyValueOperations keyValue, String bucketName, Duration timeout) {
+        this(keyValue, bucketName, "", timeout);
+    }
+
+    private NatsSessionRepository(KeyValueOperations keyValue, String bucketName, String prefix, Duration timeout) {
         this.keyValue = keyValue;
         this.bucket = keyValue.bucket(bucketName, byte[].class);
+        this.prefix = prefix;
         this.timeout = timeout;
+    }
+
+    /** Creates a repository in the default bucket, whose sessions are valid only in the application with that name. */
+    public static NatsSessionRepository ofApplication(KeyValueOperations keyValue, String name, Duration timeout) {
+        return new NatsSessionRepository(keyValue, DEFAULT_BUCKET, KeyTokens.prefixOf(name), timeout);
     }
 
     @Override
@@ -77,7 +89,8 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
     private void put(MapSession content) {
         byte[] bytes = write(content);
         Duration limit = timeToLive(content);
-        inBucket(() -> limit == null ? bucket.put(content.getId(), bytes) : bucket.put(content.getId(), bytes, limit));
+        String key = prefix + content.getId();
+        inBucket(() -> limit == null ? bucket.put(key, bytes) : bucket.put(key, bytes, limit));
     }
 
     /** The old entry is deleted only if unchanged; concurrent changes to it are applied to the new entry. */
@@ -112,9 +125,9 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
     private void update(String id, NatsSession session, @Nullable Duration limit) {
         try {
             if (limit == null) {
-                bucket.update(id, stored -> merged(stored, session, null));
+                bucket.update(prefix + id, stored -> merged(stored, session, null));
             } else {
-                bucket.update(id, stored -> merged(stored, session, limit), limit);
+                bucket.update(prefix + id, stored -> merged(stored, session, limit), limit);
             }
         } catch (BucketNotFoundException e) {
             log.debug("Session is not saved: the bucket is gone, and all sessions with it", e);
@@ -150,13 +163,14 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
 
     private @Nullable Stored find(String id) {
         try {
-            BucketEntry<byte[]> entry = bucket.getEntry(id);
+            BucketEntry<byte[]> entry = bucket.getEntry(prefix + id);
             if (entry == null) {
                 return null;
             }
             byte[] bytes = entry.value();
             MapSession content = bytes == null ? null : read(bytes);
-            return content == null ? null : new Stored(content, entry.revision());
+            // A cookie could name the whole key of another application's session.
+            return content == null || !content.getId().equals(id) ? null : new Stored(content, entry.revision());
         } catch (BucketNotFoundException | InvalidNameException e) {
             return null; // ids come from cookies and may contain anything
         }
@@ -164,7 +178,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
 
     private boolean deleteIfUnchanged(String id, Stored stored) {
         try {
-            bucket.purge(id, stored.revision(), MARKER);
+            bucket.purge(prefix + id, stored.revision(), MARKER);
             return true;
         } catch (RevisionMismatchException | BucketNotFoundException e) {
             return false;
@@ -175,7 +189,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
     @Override
     public void deleteById(String id) {
         try {
-            bucket.purge(id, MARKER);
+            bucket.purge(prefix + id, MARKER);
         } catch (BucketNotFoundException | InvalidNameException e) {
             log.debug("There is no such session to delete", e);
         }

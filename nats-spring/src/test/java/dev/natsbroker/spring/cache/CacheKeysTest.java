@@ -2,9 +2,16 @@ package dev.natsbroker.spring.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.interceptor.SimpleKey;
 
 class CacheKeysTest {
@@ -16,6 +23,51 @@ class CacheKeysTest {
         assertThat(CacheKeys.encode("")).isEqualTo("=");
         assertThat(CacheKeys.encode(new SimpleKey("a", 1))).isEqualTo("SimpleKey=20=5Ba=2C=201=5D");
         assertThat(CacheKeys.encode(new Object[] {"a", List.of(1)})).isEqualTo("=5Ba=2C=20=5B1=5D=5D");
+    }
+
+    record Address(String street, String town) {}
+
+    record Mailbox(String address) {
+        @Override
+        public String toString() {
+            return address;
+        }
+    }
+
+    static List<Arguments> keysWithOneText() {
+        return List.of(
+                arguments(new SimpleKey("Mill Lane, Upton", "Leeds"), new SimpleKey("Mill Lane", "Upton, Leeds")),
+                arguments(new SimpleKey("a, b", "c"), new SimpleKey("a", "b", "c")),
+                arguments(new SimpleKey(null, "a"), new SimpleKey("null", "a")),
+                arguments(new SimpleKey(List.of("a"), "b"), new SimpleKey("[a]", "b")),
+                arguments(new SimpleKey((Object) new int[] {1, 2}), new SimpleKey("[1", "2]")),
+                arguments(SimpleKey.EMPTY, "SimpleKey []"),
+                arguments(new Object[] {"a, b"}, new Object[] {"a", "b"}),
+                arguments(List.of("a, b"), List.of("a", "b")),
+                arguments(List.of(""), List.of()),
+                arguments(List.of("a"), "[a]"),
+                arguments(Map.of("a=b", "c"), Map.of("a", "b=c")),
+                arguments(Optional.of(List.of("a, b")), Optional.of(List.of("a", "b"))),
+                arguments(new Address("a, town=b", "c"), new Address("a", "b, town=c")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("keysWithOneText")
+    void shouldTellDifferentKeysWithTheSameTextApart(Object one, Object other) {
+        assertThat(CacheKeys.encode(one)).isNotEqualTo(CacheKeys.encode(other));
+    }
+
+    @Test
+    void shouldGiveEqualKeysTheSameToken() {
+        assertThat(CacheKeys.encode(new SimpleKey("a, b", List.of(1))))
+                .isEqualTo(CacheKeys.encode(new SimpleKey("a, b", new ArrayList<>(List.of(1L)))))
+                .isNotEqualTo(CacheKeys.encode(new SimpleKey("a, c", List.of(1))));
+        assertThat(CacheKeys.encode(new Mailbox("a=b@c"))).isEqualTo(CacheKeys.encode("a=b@c"));
+    }
+
+    @Test
+    void shouldKeepTheTextOfARecordWithoutSeparators() {
+        assertThat(CacheKeys.encode(new Address("a", "b"))).isEqualTo("Address=5Bstreet=3Da=2C=20town=3Db=5D");
     }
 
     @Test
@@ -30,5 +82,7 @@ class CacheKeysTest {
     @Test
     void shouldRefuseKeysWithoutText() {
         assertThatThrownBy(() -> CacheKeys.encode(new Object())).hasMessageContaining("toString()");
+        assertThatThrownBy(() -> CacheKeys.encode(new SimpleKey("a", new Object())))
+                .hasMessageContaining("toString()");
     }
 }

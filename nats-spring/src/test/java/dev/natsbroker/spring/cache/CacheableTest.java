@@ -72,7 +72,7 @@ class CacheableTest {
                                     .jsRequestTimeout(timeout())
                                     .build()),
                     converters,
-                    NatsCacheConfiguration.defaults());
+                    NatsCacheConfiguration.defaults().withBucket("cache"));
         }
 
         Duration timeout() {

@@ -40,7 +40,7 @@ class NatsCacheTest {
     static void createManager() {
         PayloadConverters converters = new PayloadConverters(new JacksonConverter(JsonMapper.shared()));
         keyValue = new KeyValueTemplate(nats.connectionFactory(), converters);
-        NatsCacheConfiguration defaults = NatsCacheConfiguration.defaults();
+        NatsCacheConfiguration defaults = NatsCacheConfiguration.defaults().withBucket("cache");
         manager = new NatsCacheManager(
                 keyValue,
                 converters,
