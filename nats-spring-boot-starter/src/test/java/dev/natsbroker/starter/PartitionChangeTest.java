@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.client.producer.PartitionRouter;
+import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.reactive.ReactiveDelivery;
@@ -20,6 +21,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -86,6 +88,24 @@ class PartitionChangeTest extends PartitionChangeFixture {
         start(2, setting);
 
         assertHandledOnceAndInOrder();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldReportAFailedMessageThatHoldsUpANewPartition(int count) {
+        start(count, IDLE)
+                .getBean(JetStreamOperations.class)
+                .to(root + ".placed")
+                .key("other")
+                .payload("no number")
+                .publish();
+        publish(start(2, IDLE)).join();
+
+        var listening = start(2, "listener.retry.max-attempts=1");
+
+        var listener = Objects.requireNonNull(
+                listening.getBean(NatsListenerEndpointRegistry.class).getContainer("billing"));
+        await().untilAsserted(() -> assertThat(listener.getProblem()).contains("waits for failed messages"));
     }
 
     @ParameterizedTest

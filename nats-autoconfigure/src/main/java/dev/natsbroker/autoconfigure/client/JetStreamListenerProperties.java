@@ -17,7 +17,7 @@ public class JetStreamListenerProperties {
     /** Acknowledgement mode. */
     private AckMode ackMode = AckMode.AUTO;
 
-    /** Dead letter subject. Supports the placeholders {stream}, {consumer} and {subject}. None by default. */
+    /** Dead letter subject. Supports the placeholders {stream}, {consumer} and {subject}. Without one, failed messages stay unacknowledged; none skips them. */
     private @Nullable String deadLetterSubject;
 
     /** Maximum number of messages held by a listener. */
@@ -89,7 +89,7 @@ public class JetStreamListenerProperties {
 
     /** Retries of messages whose handler failed. */
     public static class Retry {
-        /** Number of failed attempts after which a message is dead-lettered. */
+        /** Number of failed attempts after which a message is dead-lettered. Without a dead letter subject, the default is no limit. */
         private int maxAttempts = 5;
 
         /** Delay after the first failure. */

@@ -84,7 +84,7 @@ class NatsListenersConfiguration {
                     sendConvention.getIfUnique(),
                     properties.getObservation().sampling()));
         }
-        applyJetStream(properties, topology, factory.getJetStream());
+        applyJetStream(properties, Binder.get(environment), topology, factory.getJetStream());
         if (Threading.VIRTUAL.isActive(environment)) {
             VirtualThreadTaskExecutor executor = new VirtualThreadTaskExecutor("nats-listener-");
             factory.setExecutor(executor);
@@ -116,12 +116,14 @@ class NatsListenersConfiguration {
     }
 
     private static void applyJetStream(
-            NatsProperties properties, Topology topology, JetStreamListenerDefaults defaults) {
+            NatsProperties properties, Binder binder, Topology topology, JetStreamListenerDefaults defaults) {
         JetStreamListenerProperties listener = properties.getJetstream().getListener();
         JetStreamListenerProperties.Retry retry = listener.getRetry();
         defaults.setStreamDefinitions(StreamDefinitions.of(topology));
+        boolean isLimited = binder.bind("nats.jetstream.listener.retry.max-attempts", Integer.class)
+                .isBound();
         defaults.setRetry(new RetrySettings(
-                retry.getMaxAttempts(),
+                isLimited ? retry.getMaxAttempts() : RetrySettings.ATTEMPTS_NOT_SET,
                 retry.getInitialDelay(),
                 retry.getMultiplier(),
                 retry.getMaxDelay(),

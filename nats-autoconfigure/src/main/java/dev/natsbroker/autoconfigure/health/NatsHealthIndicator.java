@@ -90,6 +90,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
             checkServer(builder, connection);
             describeMissed(builder, missed);
             describeMisplaced(builder);
+            describeFailed(builder);
             describeReactiveConsumers(builder);
             checkListeners(builder);
             checkPermissions(builder);
@@ -138,6 +139,21 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         misplaced.values().removeIf(Map::isEmpty);
         if (!misplaced.isEmpty()) {
             builder.withDetail("misplaced", misplaced);
+        }
+    }
+
+    /** The status stays, because other messages pass them. A listener reports it as its problem if they do not. */
+    private void describeFailed(Health.Builder builder) {
+        Map<String, Long> failed = new TreeMap<>();
+        for (NatsListenerContainer listener : listeners.get()) {
+            if (listener instanceof JetStreamListenerContainer jetStream
+                    && listener.getConnectionFactory() == connectionFactory) {
+                failed.put(listener.getId(), jetStream.countKept());
+            }
+        }
+        failed.values().removeIf(count -> count == 0);
+        if (!failed.isEmpty()) {
+            builder.withDetail("failed", failed);
         }
     }
 

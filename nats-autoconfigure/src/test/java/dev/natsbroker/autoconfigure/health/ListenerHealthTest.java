@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import reactor.core.publisher.Mono;
 
 /** The health is down, and says why, while a listener cannot consume. */
 @Tag("full")
@@ -164,6 +166,65 @@ class ListenerHealthTest {
                             .hasToString("{billing={max_msgs=2}}"));
                     await().until(() -> gauge(context, "nats.listener.missed") == 2);
                     awaitUp(context);
+                });
+    }
+
+    static class Failing {
+        final AtomicInteger calls = new AtomicInteger();
+        volatile boolean isDown = true;
+
+        @JetStreamListener(
+                id = "billing",
+                stream = "${stream}",
+                consumer = "billing",
+                maxAckPending = "2",
+                retryDelay = "1ms",
+                retryMaxDelay = "10ms")
+        Mono<Void> bill(String order) {
+            calls.incrementAndGet();
+            return isDown ? Mono.error(new IllegalStateException("down")) : Mono.empty();
+        }
+    }
+
+    private ApplicationContextRunner failingOn(String stream) {
+        return contextRunner
+                .withBean(Failing.class)
+                .withPropertyValues("stream=" + stream, "nats.jetstream.streams." + stream + ".subjects=" + stream);
+    }
+
+    @Test
+    void shouldCountFailedMessagesAndBeDownOnlyWhileTheyStopTheConsumer() {
+        failingOn("OUTAGE").run(context -> {
+            JetStreamOperations jetStream = context.getBean(JetStreamOperations.class);
+            jetStream.publish("OUTAGE", "tea");
+            await().until(() -> context.getBean(Failing.class).calls.get() > 6);
+            assertThat(health(context).getDetails().get("failed")).hasToString("{billing=1}");
+            assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+
+            jetStream.publish("OUTAGE", "milk");
+            jetStream.publish("OUTAGE", "sugar");
+            awaitDown(context, "2 failed messages", "set a dead letter subject");
+
+            context.getBean(Failing.class).isDown = false;
+            awaitUp(context);
+            assertThat(health(context).getDetails()).doesNotContainKey("failed");
+        });
+    }
+
+    @Test
+    void shouldTakeAPropertyThatRepeatsTheDefaultAsALimit() {
+        failingOn("LIMITED")
+                .withPropertyValues("nats.jetstream.listener.retry.max-attempts=5")
+                .run(context -> {
+                    context.getBean(JetStreamOperations.class).publish("LIMITED", "tea");
+
+                    await().until(() -> health(context).getDetails().containsKey("failed"));
+                    assertThat(context.getBean(NatsListenerContainerFactory.class)
+                                    .getJetStream()
+                                    .getRetry()
+                                    .maxAttempts())
+                            .isEqualTo(5);
+                    assertThat(context.getBean(Failing.class).calls).hasValue(5);
                 });
     }
 

@@ -18,7 +18,7 @@ import org.springframework.aot.hint.annotation.Reflective;
 /**
  * Marks a method as a listener for the messages of a stream, by default through a durable pull consumer that is created if missing. A message
  * is acknowledged when the method returns (or when a returned {@code CompletionStage} or {@code Mono} completes). If the method fails, the
- * message is redelivered with an increasing back-off and finally published to the dead letter subject.
+ * message is redelivered with an increasing back-off and finally published to the dead letter subject. Without one, it stays unacknowledged.
  *
  * <p>Supports the same arguments as {@link Subscribe}, plus {@code Ack} for {@link AckMode#MANUAL}. The headers defined in {@code NatsHeaders}
  * expose the stream, consumer, sequence, delivery count and timestamp. With {@link #batch}, the argument is a {@code List} of payloads, client
@@ -128,7 +128,7 @@ public @interface JetStreamListener {
     /** How the consumer is provisioned; {@link Provision#CREATE} if not set. */
     Provision[] provision() default {};
 
-    /** Maximum number of failed attempts before a message is dead-lettered. */
+    /** Maximum number of failed attempts before a message is dead-lettered. If not set, five, or no limit without a dead letter subject. */
     String maxAttempts() default "";
 
     /** Delay after the first failure, e.g. {@code 1s}. */
@@ -151,7 +151,8 @@ public @interface JetStreamListener {
 
     /**
      * The dead letter subject, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced. It should be captured by a
-     * stream. {@code none} disables the container factory's default. The server stores the dead letters if it can, and otherwise the listener.
+     * stream. {@code none} disables the container factory's default, and skips a message after its last attempt.
+     * The server stores the dead letters if it can, and otherwise the listener.
      */
     String deadLetter() default "";
 

@@ -31,7 +31,6 @@ import org.springframework.util.Assert;
 
 /** Registers listeners for {@link JetStreamListener}, on methods and on classes. */
 final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHandler {
-    private static final String NO_DEAD_LETTERS = "none";
 
     @Override
     public boolean isAnnotated(Class<?> targetClass) {
@@ -227,10 +226,7 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
                     "progress",
                     annotation.progress(),
                     ignored -> settings.progress(values.flag("progress", annotation.progress(), true)));
-            text(
-                    "deadLetter",
-                    annotation.deadLetter(),
-                    subject -> settings.deadLetterSubject(subject.equals(NO_DEAD_LETTERS) ? null : subject));
+            text("deadLetter", annotation.deadLetter(), settings::deadLetterSubject);
             JetStreamErrorHandler errorHandler =
                     values.optionalBean("errorHandler", annotation.errorHandler(), JetStreamErrorHandler.class);
             if (errorHandler != null) {

@@ -21,6 +21,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -64,6 +65,14 @@ class FunctionFailuresTest {
             return order -> {
                 handled.add(order);
                 return order;
+            };
+        }
+
+        @Bean
+        Consumer<String> failEightTimes() {
+            return order -> {
+                handled.add(order);
+                Assert.state(order.equals("marker") || handled.size() > 8, "the service is down");
             };
         }
 
@@ -124,6 +133,15 @@ class FunctionFailuresTest {
 
     /** {@code @} in a property stands for the function. */
     private List<String> start(String function, String... properties) {
+        return startWithDefaults(
+                function,
+                Stream.concat(
+                                Stream.of("spring.cloud.stream.bindings.@-in-0.consumer.max-attempts=1"),
+                                Stream.of(properties))
+                        .toArray(String[]::new));
+    }
+
+    private List<String> startWithDefaults(String function, String... properties) {
         Stream<String> own = Stream.of(
                 "nats.servers=" + broker.clientUri(),
                 "nats.jetstream.listener.retry-interval=50ms",
@@ -132,7 +150,6 @@ class FunctionFailuresTest {
                 "spring.cloud.stream.binding-retry-interval=1",
                 "spring.cloud.stream.bindings.@-in-0.destination=" + in,
                 "spring.cloud.stream.bindings.@-in-0.group=app",
-                "spring.cloud.stream.bindings.@-in-0.consumer.max-attempts=1",
                 "spring.cloud.stream.bindings.@-out-0.destination=" + out);
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
@@ -318,5 +335,50 @@ class FunctionFailuresTest {
 
         streams.deleteConsumer(in, "other");
         await().until(() -> health().getStatus().equals(Status.UP));
+    }
+
+    private List<String> startFailing(String property) throws Exception {
+        publish("tea");
+        return startWithDefaults(
+                "failEightTimes",
+                "spring.cloud.stream.default.consumer.back-off-initial-interval=1",
+                "spring.cloud.stream.default.consumer.back-off-max-interval=1",
+                property);
+    }
+
+    @Test
+    void shouldRetryUntilAnOutageEnds() throws Exception {
+        List<String> handled = startFailing("spring.cloud.stream.default.consumer.concurrency=1");
+
+        await().until(() -> consumer().getAckFloor().getStreamSequence() == 1);
+        assertThat(handled).hasSize(9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bindings.@-in-0.consumer.max-attempts=3",
+                "default.consumer.maxAttempts=3",
+                "default.consumer.default-retryable=false"
+            })
+    void shouldKeepAndCountAMessageAfterTheChosenAttempts(String property) throws Exception {
+        List<String> handled = startFailing("spring.cloud.stream." + property);
+
+        await().untilAsserted(() ->
+                assertThat(health().getDetails()).containsEntry("failed", Map.of("failEightTimes-in-0", 1L)));
+        publish("marker");
+        await().until(() -> handled.contains("marker"));
+
+        assertThat(handled).hasSize(property.endsWith("=3") ? 4 : 2);
+        assertThat(consumer().getAckFloor().getStreamSequence()).isZero();
+        assertThat(health().getStatus()).isEqualTo(Status.UP);
+    }
+
+    @Test
+    void shouldSkipAFailedMessageIfTheBindingWantsNoDeadLetters() throws Exception {
+        List<String> handled = startFailing("spring.cloud.stream.nats.default.consumer.dead-letter-subject=none");
+
+        await().until(() -> consumer().getAckFloor().getStreamSequence() == 1);
+        assertThat(handled).hasSize(3);
     }
 }

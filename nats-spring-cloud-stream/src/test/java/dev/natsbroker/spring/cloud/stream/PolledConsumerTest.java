@@ -35,6 +35,7 @@ import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 import org.springframework.cloud.stream.binder.PollableSource;
 import org.springframework.cloud.stream.binder.RequeueCurrentMessageException;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.integration.StaticMessageHeaderAccessor;
 import org.springframework.messaging.MessageHandler;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 import org.springframework.messaging.converter.MessageConversionException;
@@ -210,6 +211,7 @@ class PolledConsumerTest {
     @Test
     void shouldThrowAndEndWhatNobodyTakesCareOf(NatsAssertions nats) {
         // given
+        properties.getExtension().setDeadLetterSubject("none");
         bind("thrown");
         fixture.send("thrown").send(message("1"));
 
@@ -271,5 +273,25 @@ class PolledConsumerTest {
                 return acks;
             });
         }
+    }
+
+    @Test
+    void shouldKeepAFailedMessageWithoutDeadLetters() throws Exception {
+        JetStreamManagement streams = fixture.jetStream().execute(Connection::jetStreamManagement);
+        String name = "kept";
+        bind(name);
+        fixture.send(name).send(message("bad"));
+        fixture.send(name).send(message("marker"));
+
+        assertThatThrownBy(() -> source.poll(message -> {
+                    throw new IllegalStateException("never");
+                }))
+                .hasRootCauseMessage("never");
+        source.poll(message ->
+                StaticMessageHeaderAccessor.getAcknowledgmentCallback(message).noAutoAck());
+
+        assertThat(streams.getConsumerInfo(name, name + "-group").getNumAckPending())
+                .isEqualTo(2);
+        streams.deleteStream(name);
     }
 }

@@ -240,6 +240,7 @@ final class ConsumerFeed implements Recovery.Target {
         waiting.open(info);
         shared.handlers().use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
+        failures.follow(info);
         ackWait = Collections.min(ackWaits(configuration));
         deliverSubject = configuration.getDeliverSubject();
         state.use(configuration, Collections.max(ackWaits(configuration)));
@@ -254,6 +255,7 @@ final class ConsumerFeed implements Recovery.Target {
             shared.run().opened();
         }
         serverDeadLetters.follow(info);
+        failures.follow(info);
         waiting.follow(info);
     }
 
@@ -372,6 +374,16 @@ final class ConsumerFeed implements Recovery.Target {
     /** Whether it is for a new partition, and earlier messages of its keys may remain in another stream. */
     boolean waitsForParent() {
         return partition != null && !partition.order().isReadable(partition.number());
+    }
+
+    /** Whether its failed messages keep a partition that was split off from being read. */
+    boolean holdsUp(ConsumerFeed other) {
+        Partition child = other.partition;
+        return partition != null
+                && child != null
+                && other.waitsForParent()
+                && child.of().history().parentOf(child.number()) == partition.number()
+                && failures.countKept(consumer.stream()) > 0;
     }
 
     /** Whether its ordered consumer has passed on all messages up to a sequence. Blocks. */

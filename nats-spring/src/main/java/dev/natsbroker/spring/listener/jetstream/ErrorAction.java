@@ -15,7 +15,7 @@ public sealed interface ErrorAction {
      */
     record Retry(Duration delay) implements ErrorAction {}
 
-    /** Publishes the message to the dead letter subject. Without one, the failure is logged as an error and the message stays in its stream. */
+    /** Publishes the message to the dead letter subject. Without one, the failure is logged as an error and the message stays unacknowledged. */
     record DeadLetter() implements ErrorAction {}
 
     /**

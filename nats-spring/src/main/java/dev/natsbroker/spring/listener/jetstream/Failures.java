@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetter;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPart;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterSender;
@@ -14,7 +15,9 @@ import dev.natsbroker.spring.listener.jetstream.handling.UnsentProblem;
 import dev.natsbroker.spring.listener.jetstream.outbound.UnsentResultException;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.RetentionPolicy;
+import io.nats.client.support.JsonValueUtils;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -24,6 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the error handler's decision to a failed delivery. Thread-safe; publishing a dead letter blocks. */
 final class Failures {
+    static final String REMEDY = "Remove the cause, set a dead letter subject, or delete those messages";
+
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
 
     private static final List<Class<? extends Throwable>> RETRY_LATER = List.of(RetryLaterException.class);
@@ -34,10 +39,15 @@ final class Failures {
     private final @Nullable DeadLetterSender deadLetters;
     private final ServerDeadLetters server;
     private final boolean acknowledged;
+    private final boolean skipsFailed;
     private final Supplier<Connection> connection;
     private final Counters counters;
     private final FailedMessages messages;
     private final UnsentProblem unsent;
+    private final NatsClock clock;
+
+    /** Why the consumer delivered no new messages at the last look; null if it did. */
+    private volatile @Nullable String standstill;
 
     /** The consumer's max deliver; 0 or less for no limit. Set when the consumer is known. */
     private volatile long maxDeliver;
@@ -59,6 +69,8 @@ final class Failures {
         this.deadLetters = deadLetters;
         this.server = server;
         this.acknowledged = acknowledged;
+        this.skipsFailed = settings.skipsFailed();
+        this.clock = clock;
         this.connection = connection;
         this.counters = counters;
         this.messages = messages;
@@ -68,7 +80,27 @@ final class Failures {
     @Nullable
     String problem() {
         String own = unsent.text();
-        return own == null ? server.problem() : own;
+        String ofDeadLetters = own == null ? server.problem() : own;
+        return ofDeadLetters == null ? standstill : ofDeadLetters;
+    }
+
+    /** The messages of a stream that stay unacknowledged after their attempts. */
+    long countKept(String stream) {
+        return messages.countKept(stream::equals, clock);
+    }
+
+    /** Called with each look at the consumer, to notice when kept messages stop it. */
+    void follow(ConsumerInfo info) {
+        long limit = MessageKeyOrder.maxAckPendingOf(info.getConsumerConfiguration());
+        long pending = info.getNumAckPending();
+        long deferred = JsonValueUtils.readLong(info.getJv(), "num_deferred", 0);
+        boolean isFull = limit > 0 && Math.max(pending, deferred) >= limit && pending > 0 && info.getNumPending() > 0;
+        long kept = isFull ? countKept(info.getStreamName()) : 0;
+        // A busy consumer is full too, but not only of messages that come again. Other instances keep some of those.
+        standstill = kept > 0 && Math.max(kept, info.getRedelivered()) >= pending
+                ? "Its consumer has stopped at max-ack-pending, because " + pending
+                        + " failed messages stay unacknowledged. " + REMEDY
+                : null;
     }
 
     void setMaxDeliver(long value) {
@@ -214,8 +246,11 @@ final class Failures {
     }
 
     private void giveUpWithoutDeadLetter(Delivery delivery, Throwable failure) {
-        if (acknowledged && (deletesTerminated || failure instanceof WrongPartitionException)) {
-            leaveInStream(delivery, failure);
+        // After the last delivery, the server would not keep it pending either.
+        boolean isSkipped = skipsFailed || isLast(delivery);
+        if (acknowledged && (!isSkipped || deletesTerminated || failure instanceof WrongPartitionException)) {
+            boolean mayRetry = !isSkipped && !(failure instanceof WrongPartitionException);
+            leaveInStream(delivery, failure, mayRetry ? errorHandler.delayWithoutDeadLetters(failure) : null);
             return;
         }
         log.error(
@@ -227,19 +262,22 @@ final class Failures {
         end(delivery, "failed: " + failure);
     }
 
-    /** The stream has the only copy, or no handler has seen the message. The handler does not receive the message again until the process restarts. */
-    private void leaveInStream(Delivery delivery, Throwable failure) {
-        if (messages.countLetter(delivery.message(), failure) == 1) {
+    /** @param retryDelay null if the handler is not to receive the message again until the process restarts */
+    private void leaveInStream(Delivery delivery, Throwable failure, @Nullable Duration retryDelay) {
+        Duration delay = retryDelay == null ? FailedMessages.KEPT_DELAY : retryDelay;
+        if (messages.keep(delivery.message(), retryDelay == null ? failure : null, delay, clock)) {
             log.error(
-                    "Listener '{}' gives up on {} after delivery {}. {} and there is no dead letter subject, so it stays"
-                            + " unacknowledged: set a dead letter subject, or delete the message",
+                    "Listener '{}' failed on {} in delivery {}. There is no dead letter subject, so it stays unacknowledged, and {}."
+                            + " Remove the cause, set a dead letter subject, or delete the message",
                     listener,
                     delivery,
                     delivery.deliveries(),
-                    deletesTerminated ? "Its stream would delete it" : "It is in the wrong partition",
+                    retryDelay == null ? "waits for a restart" : "is retried every " + retryDelay,
                     failure);
+        } else {
+            log.debug("{} stays unacknowledged", delivery, failure);
         }
-        delivery.nak(FailedMessages.KEPT_DELAY);
+        delivery.nak(delay);
     }
 
     /** The message is redelivered until its dead letter can be published. */

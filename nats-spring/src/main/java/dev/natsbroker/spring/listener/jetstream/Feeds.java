@@ -402,7 +402,10 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
         List<String> failed = new ArrayList<>();
         String first = null;
         for (ConsumerFeed feed : feeds) {
-            String failure = feed.lastFailure();
+            String failure = feed.waitsForParent() && feeds.stream().anyMatch(parent -> parent.holdsUp(feed))
+                    ? "A new partition waits for failed messages of the stream from which it was split. "
+                            + Failures.REMEDY
+                    : feed.lastFailure();
             if (failure != null) {
                 failed.add(feed.consumer().stream());
                 first = first == null ? failure : first;

@@ -1,6 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import io.nats.client.Message;
+import java.time.Duration;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Strategy for handling messages whose handler failed; {@link RetrySettings} is the usual implementation. Thread-safe.
@@ -17,4 +20,15 @@ public interface JetStreamErrorHandler {
      *     {@code message.metaData()}
      */
     ErrorAction onFailure(Message message, Throwable failure, long attempts);
+
+    /**
+     * The delay after which a message is retried although {@link #onFailure} has asked for a dead letter, if nothing stores one; null if it waits
+     * for a restart instead.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default @Nullable Duration delayWithoutDeadLetters(Throwable failure) {
+        return null;
+    }
 }

@@ -473,6 +473,16 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         return new TreeMap<>(numbers.misplaced);
     }
 
+    /**
+     * The messages that stay unacknowledged after their attempts, as far as this instance has received them lately.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public long countKept() {
+        return failedMessages.countKept(stream -> true, getConnectionFactory().getClock());
+    }
+
     @Override
     protected @Nullable String receiveFailure() {
         JetStreamConsumption running = consumption;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param errorHandler handles failures
  * @param deadLetterSubject subject of dead letters, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced; null for
  *     none
+ * @param skipsFailed whether the application has chosen to have no dead letters, so that a message is skipped after its last attempt
  * @param confirmTimeout maximum time to wait for a confirmation from the server
  * @param shutdownTimeout maximum time to wait for running handlers when the listener stops
  * @param startupFailurePolicy what happens when the listener cannot start consuming
@@ -40,6 +41,7 @@ public record ListenerSettings(
         boolean progress,
         JetStreamErrorHandler errorHandler,
         @Nullable String deadLetterSubject,
+        boolean skipsFailed,
         Duration confirmTimeout,
         Duration shutdownTimeout,
         StartupFailurePolicy startupFailurePolicy,
@@ -48,6 +50,7 @@ public record ListenerSettings(
         JetStreamOptions jetStreamOptions) {
     static final int DEFAULT_BATCH_SIZE = 100;
     private static final int DEFAULT_PREFETCH = 500;
+    private static final String NO_DEAD_LETTERS = "none";
 
     /** Validates the value ranges. */
     public ListenerSettings {
@@ -81,6 +84,7 @@ public record ListenerSettings(
                 progress,
                 errorHandler,
                 deadLetterSubject,
+                skipsFailed,
                 confirmTimeout,
                 shutdownTimeout,
                 startupFailurePolicy,
@@ -164,7 +168,7 @@ public record ListenerSettings(
             return this;
         }
 
-        /** Sets the dead letter subject; none if not set. */
+        /** Sets the dead letter subject. Without one, a failed message stays unacknowledged; {@code none} skips it after its last attempt. */
         public Builder deadLetterSubject(@Nullable String value) {
             this.deadLetterSubject = value;
             return this;
@@ -213,6 +217,7 @@ public record ListenerSettings(
 
         /** Builds the settings. */
         public ListenerSettings build() {
+            boolean skipsFailed = NO_DEAD_LETTERS.equals(deadLetterSubject);
             return new ListenerSettings(
                     id,
                     ackMode,
@@ -222,7 +227,8 @@ public record ListenerSettings(
                     batchWait,
                     progress,
                     errorHandler,
-                    deadLetterSubject,
+                    skipsFailed ? null : deadLetterSubject,
+                    skipsFailed,
                     confirmTimeout,
                     shutdownTimeout,
                     startupFailurePolicy,

@@ -5,12 +5,14 @@ import io.nats.client.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Error handler that retries with exponential back-off. An attempt is a handler invocation: deliveries that were returned to the server
  * unprocessed do not count.
  *
- * @param maxAttempts maximum number of failed attempts before a message is dead-lettered, at least 1
+ * @param maxAttempts maximum number of failed attempts before a message is dead-lettered: at least 1, or {@link #ATTEMPTS_NOT_SET}
  * @param initialDelay delay after the first failure
  * @param multiplier multiplier applied to the delay after each failure, at least 1
  * @param maxDelay maximum delay
@@ -24,13 +26,23 @@ public record RetrySettings(
         Duration maxDelay,
         List<Class<? extends Throwable>> terminal)
         implements JetStreamErrorHandler {
-    /** The default: five attempts, with delays of 1, 2, 4 and 8 s. */
-    public static final RetrySettings DEFAULT =
-            new RetrySettings(5, Duration.ofSeconds(1), 2, Duration.ofMinutes(1), TerminalFailures.DEFAULT);
+    /**
+     * As {@code maxAttempts}: a message becomes a dead letter after five attempts. Without a dead letter subject, it is then retried after
+     * {@code maxDelay} until it succeeds.
+     *
+     * @since 0.10.0
+     */
+    public static final int ATTEMPTS_NOT_SET = Integer.MIN_VALUE;
+
+    private static final int DEFAULT_ATTEMPTS = 5;
+
+    /** The default: {@link #ATTEMPTS_NOT_SET}, with delays of 1, 2, 4 and 8 s, and then of a minute. */
+    public static final RetrySettings DEFAULT = new RetrySettings(
+            ATTEMPTS_NOT_SET, Duration.ofSeconds(1), 2, Duration.ofMinutes(1), TerminalFailures.DEFAULT);
 
     /** Validates the value ranges. */
     public RetrySettings {
-        if (maxAttempts < 1) {
+        if (maxAttempts < 1 && maxAttempts != ATTEMPTS_NOT_SET) {
             throw new IllegalArgumentException("Max attempts is " + maxAttempts + ", must be at least 1");
         }
         if (initialDelay.isNegative() || initialDelay.isZero() || maxDelay.compareTo(initialDelay) < 0) {
@@ -58,9 +70,17 @@ public record RetrySettings(
 
     @Override
     public ErrorAction onFailure(Message message, Throwable failure, long attempts) {
-        if (attempts >= maxAttempts || TerminalFailures.contains(terminal, failure)) {
+        int limit = maxAttempts == ATTEMPTS_NOT_SET ? DEFAULT_ATTEMPTS : maxAttempts;
+        if (attempts >= limit || TerminalFailures.contains(terminal, failure)) {
             return new ErrorAction.DeadLetter();
         }
         return new ErrorAction.Retry(delayAfter(attempts));
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public @Nullable Duration delayWithoutDeadLetters(Throwable failure) {
+        return maxAttempts == ATTEMPTS_NOT_SET && !TerminalFailures.contains(terminal, failure) ? maxDelay : null;
     }
 }

@@ -155,13 +155,15 @@ class JetStreamFailureTest {
     }
 
     @Test
-    void shouldEndWithoutADeadLetterSubject() throws Exception {
+    void shouldEndIfTheApplicationWantsNoDeadLetters() throws Exception {
         // given
         fixture.createStream().publish("a", "x");
 
         // when
         JetStreamListenerContainer container = fixture.start(
-                fixture.consumerSettings(), fixture.settings().errorHandler(quickRetries(2)), this::failAlways);
+                fixture.consumerSettings(),
+                fixture.settings().errorHandler(quickRetries(2)).deadLetterSubject("none"),
+                this::failAlways);
 
         // then
         fixture.awaitAllAcknowledged(1);

@@ -7,8 +7,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.function.context.FunctionCatalog;
 import org.springframework.cloud.function.context.catalog.SimpleFunctionRegistry.FunctionInvocationWrapper;
+import org.springframework.cloud.stream.binder.ConsumerProperties;
 import org.springframework.cloud.stream.config.BindingServiceProperties;
 import org.springframework.cloud.stream.function.BindableFunctionProxyFactory;
 import org.springframework.context.ApplicationContext;
@@ -60,6 +64,21 @@ public record BoundFunctions(ApplicationContext context) {
     /** The common properties of all bindings; null if the binder runs without the rest of Spring Cloud Stream. */
     public @Nullable BindingServiceProperties properties() {
         return application().getBeanProvider(BindingServiceProperties.class).getIfAvailable();
+    }
+
+    /** Whether the application has set {@code max-attempts}, whose value does not tell that if it equals the default. */
+    public boolean hasMaxAttempts(ConsumerProperties input) {
+        return input.getMaxAttempts() != new ConsumerProperties().getMaxAttempts()
+                || isSet(application(), "spring.cloud.stream.default.consumer.max-attempts")
+                || isSet(
+                        application(),
+                        "spring.cloud.stream.bindings." + input.getBindingName() + ".consumer.max-attempts");
+    }
+
+    private static boolean isSet(ApplicationContext context, String property) {
+        return Binder.get(context.getEnvironment())
+                .bind(ConfigurationPropertyName.adapt(property, '.'), Bindable.of(String.class))
+                .isBound();
     }
 
     private Stream<BindableFunctionProxyFactory> functions() {

@@ -17,12 +17,15 @@ record BinderHealthIndicator(NatsHealthIndicator connection, BindingProblems pro
     @Override
     public Health health() {
         Health health = connection.health();
+        Health.Builder builder = Health.status(health.getStatus()).withDetails(health.getDetails());
+        Map<String, Long> failed = problems.failed();
+        if (!failed.isEmpty()) {
+            builder.withDetail("failed", failed);
+        }
         Map<String, String> bindings = problems.all();
-        return bindings.isEmpty()
-                ? health
-                : Health.down()
-                        .withDetails(health.getDetails())
-                        .withDetail("bindings", bindings)
-                        .build();
+        if (!bindings.isEmpty()) {
+            builder.down().withDetail("bindings", bindings);
+        }
+        return builder.build();
     }
 }

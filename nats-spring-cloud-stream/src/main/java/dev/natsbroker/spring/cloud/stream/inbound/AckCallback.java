@@ -15,7 +15,7 @@ final class AckCallback implements AcknowledgmentCallback {
     private final Ack ack;
     private final Thread receiver = Thread.currentThread();
     private volatile boolean auto;
-    private volatile boolean deletesTerminated;
+    private volatile boolean keepsFailed;
     private volatile boolean hasFailed;
 
     /** If {@code auto} is true, the handler's caller acknowledges after the handler returns. */
@@ -47,18 +47,18 @@ final class AckCallback implements AcknowledgmentCallback {
         }
     }
 
-    /** Spring Cloud Stream rejects a polled message whose failure was not handled, and that message may be the only copy. */
+    /** Spring Cloud Stream rejects a polled message whose failure was not handled, which would skip it for good. */
     private void reject() {
-        if (hasFailed && deletesTerminated) {
+        if (hasFailed && keepsFailed) {
             ack.nak(KEPT_DELAY);
         } else {
             ack.term("rejected by the application");
         }
     }
 
-    /** Sets whether the stream deletes a terminated message. */
-    void setDeletesTerminated(boolean value) {
-        deletesTerminated = value;
+    /** Sets whether a message stays unacknowledged after its last attempt. */
+    void setKeepsFailed(boolean value) {
+        keepsFailed = value;
     }
 
     /** Records that the last attempt to handle the message has failed. */

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -102,6 +103,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
                     .scheduleWithFixedDelay(
                             () -> whilePausing(this::review), REVIEW_MILLIS, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
             review();
+            problems.countFailedBy(id, this::countFailed);
         });
     }
 
@@ -112,6 +114,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
                 reviews = null;
             }
             problems.set(id, null);
+            problems.countFailedBy(id, null);
         });
     }
 
@@ -137,6 +140,12 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
             }
         }
         return null;
+    }
+
+    private long countFailed() {
+        return containers.stream()
+                .mapToLong(each -> each instanceof JetStreamListenerContainer listener ? listener.countKept() : 0)
+                .sum();
     }
 
     private void applyPause() {

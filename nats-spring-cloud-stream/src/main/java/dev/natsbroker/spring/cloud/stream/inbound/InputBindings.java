@@ -154,7 +154,7 @@ public final class InputBindings {
                         subject, factory.getConnections().get("").getJetStreamOptions());
     }
 
-    private static JetStreamErrorHandler redelivery(
+    private JetStreamErrorHandler redelivery(
             ExtendedConsumerProperties<NatsConsumerProperties> properties, Failures failures) {
         RetrySettings wanted = RedeliveryDecision.retries(properties);
         RetrySettings retries = failures.isOwn()
@@ -162,6 +162,7 @@ public final class InputBindings {
                 : wanted;
         return new RedeliveryDecision(
                 retries,
+                failures.isOwn() || functions.hasMaxAttempts(properties),
                 RetryableFailures.of(properties),
                 properties.getExtension().getMaxDeliver(),
                 new InboundMessages(properties.getHeaderMode(), false),
@@ -187,7 +188,8 @@ public final class InputBindings {
                 consumers,
                 jetStream,
                 factory.getJetStream().getScheduler(),
-                new InboundMessages(properties.getHeaderMode(), false));
+                new InboundMessages(properties.getHeaderMode(), false),
+                settings(properties.getExtension()));
     }
 
     /** Creates the consumers of a binding's required groups, so that they miss no messages published before they start. Blocks on the server. */

@@ -7,7 +7,10 @@ import dev.natsbroker.spring.core.ReceivedMessage;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.JetStreamInboundMessage;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import dev.natsbroker.spring.listener.jetstream.consumer.DeadLetterSubject;
 import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +36,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private final JetStreamOperations jetStream;
     private final PolledMessages inWork;
     private final InboundMessages messages;
+    private final ListenerSettings settings;
     /** By stream or partition. Empty unless the binding names its consumer: any other name has the destination, which no release can change. */
     private final Map<String, WaitingMessages> waiting = new ConcurrentHashMap<>();
 
@@ -40,19 +44,21 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private volatile @Nullable JetStreamListenerContainer named;
 
     private volatile boolean running;
-    private volatile boolean deletesTerminated;
+    private volatile boolean keepsFailed;
 
     PolledSource(
             GroupConsumer consumer,
             GroupConsumers consumers,
             JetStreamOperations jetStream,
             ScheduledExecutorService scheduler,
-            InboundMessages messages) {
+            InboundMessages messages,
+            ListenerSettings settings) {
         this.consumer = consumer;
         this.consumers = consumers;
         this.jetStream = jetStream;
         this.inWork = new PolledMessages(scheduler);
         this.messages = messages;
+        this.settings = settings;
     }
 
     @Override
@@ -70,17 +76,16 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
             consumers.streamsOf(consumer).forEach(each -> waiting.put(each, provisioned.openWaitingMessages(each)));
         }
         String stream = consumers.streamsOf(consumer).get(0);
-        Duration ackWait = jetStream.<@Nullable Duration>execute(connection -> connection
-                .jetStreamManagement()
-                .getConsumerInfo(stream, consumer.name())
-                .getConsumerConfiguration()
-                .getAckWait());
-        deletesTerminated = jetStream.execute(connection -> connection
+        ConsumerInfo info = jetStream.execute(
+                connection -> connection.jetStreamManagement().getConsumerInfo(stream, consumer.name()));
+        Duration ackWait = info.getConsumerConfiguration().getAckWait();
+        boolean deletesTerminated = jetStream.execute(connection -> connection
                         .jetStreamManagement()
                         .getStreamInfo(stream)
                         .getConfiguration()
                         .getRetentionPolicy()
                 != RetentionPolicy.Limits);
+        keepsFailed = deletesTerminated || (!settings.skipsFailed() && DeadLetterSubject.of(info) == null);
         inWork.begin(ackWait == null ? SERVERS_ACK_WAIT : ackWait);
     }
 
@@ -137,7 +142,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private Message<byte[]> message(io.nats.client.Message fetched) {
         Ack ack = Ack.of(fetched, CONFIRM_TIMEOUT);
         AckCallback callback = new AckCallback(ack, true);
-        callback.setDeletesTerminated(deletesTerminated);
+        callback.setKeepsFailed(keepsFailed);
         inWork.add(callback);
         return messages.of(
                 new JetStreamInboundMessage(fetched, null, ack),

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.ErrorAction;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
+import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
 import io.nats.client.Message;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +20,23 @@ final class RedeliveryDecision implements JetStreamErrorHandler {
     private final InboundMessages messages;
     private final BindingErrors errors;
     private final @Nullable Integer maxDeliver;
+    private final boolean isLimited;
 
-    /** {@code maxDeliver} is the consumer's limit, after which the server does not redeliver a message. */
+    /**
+     * Creates an instance.
+     *
+     * @param isLimited whether the application has chosen the number of attempts
+     * @param maxDeliver the consumer's limit, after which the server does not redeliver a message
+     */
     RedeliveryDecision(
             RetrySettings retries,
+            boolean isLimited,
             RetryableFailures retryable,
             @Nullable Integer maxDeliver,
             InboundMessages messages,
             BindingErrors errors) {
         this.retries = retries;
+        this.isLimited = isLimited;
         this.maxDeliver = maxDeliver;
         this.retryable = retryable;
         this.messages = messages;
@@ -62,5 +71,12 @@ final class RedeliveryDecision implements JetStreamErrorHandler {
         return errors.areHandled(messages.of(message, Ack.of(message, Duration.ZERO)), failure)
                 ? new ErrorAction.Discard("handled by an error handler: " + failure)
                 : new ErrorAction.DeadLetter();
+    }
+
+    @Override
+    public @Nullable Duration delayWithoutDeadLetters(Throwable failure) {
+        return isLimited || !retryable.contains(failure) || TerminalFailures.contains(retries.terminal(), failure)
+                ? null
+                : retries.maxDelay();
     }
 }

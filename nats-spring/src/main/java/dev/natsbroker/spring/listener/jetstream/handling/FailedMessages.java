@@ -1,11 +1,13 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
+import dev.natsbroker.spring.NatsClock;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class FailedMessages {
     /** After this, a message comes again that has failed for good but must stay in its stream. */
     public static final Duration KEPT_DELAY = Duration.ofMinutes(1);
+
+    /** How late a kept message may come again. After that, another instance has taken it, or it was deleted. */
+    private static final Duration KEPT_MARGIN = Duration.ofSeconds(30);
 
     /** Above the usual max ack pending of a consumer; the count of an evicted message starts over. */
     private static final int REMEMBERED_MAX = 100_000;
@@ -49,19 +54,57 @@ public final class FailedMessages {
      * @param calls number of failed handler invocations
      * @param cause the cause of its pending dead letter; null if the handler is to be retried
      * @param letters number of failed attempts to publish the dead letter
+     * @param keptUntil until when it counts as kept for want of a dead letter subject; null if it is not kept
      */
-    record Failed(int calls, @Nullable Throwable cause, int letters) {
-        private static final Failed NEVER = new Failed(0, null, 0);
+    record Failed(
+            int calls,
+            @Nullable Throwable cause,
+            int letters,
+            @Nullable Long keptUntil) {
+        private static final Failed NEVER = new Failed(0, null, 0, null);
     }
 
     /** Records a handler failure; returns the number of failures so far. */
     public int countCall(Message message) {
-        return change(message, before -> new Failed(before.calls + 1, before.cause, before.letters)).calls;
+        return change(message, before -> new Failed(before.calls + 1, before.cause, before.letters, before.keptUntil))
+                .calls;
     }
 
     /** Records a failure to publish the dead letter, the only step that remains; returns the number of such failures so far. */
     public int countLetter(Message message, Throwable cause) {
-        return change(message, before -> new Failed(before.calls, cause, before.letters + 1)).letters;
+        return change(message, before -> new Failed(before.calls, cause, before.letters + 1, null)).letters;
+    }
+
+    /**
+     * Records that a message stays unacknowledged after its attempts, and comes again after {@code delay}.
+     *
+     * @param cause why it must not reach the handler again; null if it is to
+     * @return whether it was not kept before
+     */
+    public boolean keep(Message message, @Nullable Throwable cause, Duration delay, NatsClock clock) {
+        long until = clock.deadlineAfter(delay.plus(KEPT_MARGIN));
+        lock.lock();
+        try {
+            boolean isNew = messages.getOrDefault(Id.of(message), Failed.NEVER).keptUntil == null;
+            change(message, before -> new Failed(before.calls, cause, before.letters, until));
+            return isNew;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The number of messages that were {@linkplain #keep kept} lately, in the streams that match. */
+    public long countKept(Predicate<String> streams, NatsClock clock) {
+        lock.lock();
+        try {
+            return messages.entrySet().stream()
+                    .filter(each -> streams.test(each.getKey().stream))
+                    .map(each -> each.getValue().keptUntil)
+                    .filter(until -> until != null && !clock.hasPassed(until))
+                    .count();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Failed change(Message message, UnaryOperator<Failed> change) {
