@@ -21,6 +21,7 @@ import dev.natsbroker.spring.listener.method.ListenerKind;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.MessageSignature;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.transaction.AbortedTransactions;
 import dev.natsbroker.spring.transaction.Inbox;
 import dev.natsbroker.spring.transaction.InboxOrigins;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
@@ -148,7 +149,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         InboxHandlers once =
                 inbox == null ? null : inboxHandlers(inbox, connection(defaults).getName(), wanted, how);
         BeanFactory beans = defaults.beanFactory();
-        if (beans != null && (isBatch() || inbox != null)) {
+        if (beans != null && (isBatch() || inbox != null || AbortedTransactions.arePossible())) {
             TransactionWatch.connect(beans);
         }
         ListenerAdvice.Listener listener =

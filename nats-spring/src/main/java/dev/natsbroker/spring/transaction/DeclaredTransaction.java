@@ -157,6 +157,11 @@ final class DeclaredTransaction {
         TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
     }
 
+    /** Whether the database has aborted the transaction of Spring's interceptor, within which the caller runs. */
+    static boolean isAborted() {
+        return AbortedTransactions.isAborted(TransactionAspectSupport.currentTransactionStatus());
+    }
+
     /** Begins a transaction with the settings of an attribute, on the manager that another interceptor would choose. */
     @SuppressWarnings("serial") // never serialized
     private static final class Beginning extends TransactionInterceptor {

@@ -157,6 +157,11 @@ final class ListenerCall {
                 DeclaredTransaction.setRollbackOnly();
             }
             return result;
+        } catch (Throwable e) {
+            if (DeclaredTransaction.isAborted()) { // a refused commit would replace the method's exception
+                DeclaredTransaction.setRollbackOnly();
+            }
+            throw e;
         } finally {
             Exception interrupted = interruption.get();
             if (interrupted != null) {
@@ -188,7 +193,8 @@ final class ListenerCall {
             if (failure == null
                     || used.isLeftIncompleteBy(e)
                     || !declared.commitsAfter(e)
-                    || interruption.get() != null) {
+                    || interruption.get() != null
+                    || DeclaredTransaction.isAborted()) {
                 DeclaredTransaction.setRollbackOnly();
             }
             throw e;

@@ -14,10 +14,20 @@ public final class RolledBackException extends NatsException {
 
     /** Creates an exception for the listener with this id. */
     public RolledBackException(String listenerId) {
-        super(
-                "Listener '" + listenerId
-                        + "' has returned normally, but its transaction was rolled back, so the message"
-                        + " is not acknowledged. To drop a message, throw an exception for which the error handler discards it",
-                null);
+        this(
+                listenerId,
+                "has returned normally, but its transaction was rolled back, so the message"
+                        + " is not acknowledged. To drop a message, throw an exception for which the error handler discards it");
+    }
+
+    private RolledBackException(String listenerId, String problem) {
+        super("Listener '" + listenerId + "' " + problem, null);
+    }
+
+    static RolledBackException afterCaughtError(String listenerId) {
+        return new RolledBackException(
+                listenerId,
+                "has caught an SQL error, after which PostgreSQL rolls back the whole transaction. Avoid the error, as with"
+                        + " ON CONFLICT DO NOTHING, or catch it outside of the transaction or of a NESTED one");
     }
 }

@@ -152,6 +152,11 @@ public final class TransactionWatch implements AutoCloseable {
         }
 
         @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            AbortedTransactions.checkBeforeCommit(transaction);
+        }
+
+        @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
             note(transaction, failure == null);
         }

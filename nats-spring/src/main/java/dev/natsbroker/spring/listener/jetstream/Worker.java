@@ -14,6 +14,7 @@ import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
 import dev.natsbroker.spring.listener.jetstream.handling.Settlement;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.SchemaWait;
+import dev.natsbroker.spring.transaction.AbortedTransactions;
 import dev.natsbroker.spring.transaction.RolledBackException;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
@@ -158,6 +159,7 @@ final class Worker implements Runnable {
         thread = Thread.currentThread();
         context = ThreadContext.capture();
         NatsListenerContainer before = CurrentHandler.enter(observer.container());
+        AbortedTransactions.beginChecks(settings.id());
         try {
             if (batchHandler == null) {
                 handleMessages();
@@ -168,6 +170,7 @@ final class Worker implements Runnable {
             Thread.currentThread().interrupt();
         } finally {
             acknowledgeTogether();
+            AbortedTransactions.endChecks();
             CurrentHandler.leave(before);
             thread = null;
             listener.ended();
