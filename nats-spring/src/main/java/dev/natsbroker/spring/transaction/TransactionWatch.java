@@ -1,9 +1,7 @@
 package dev.natsbroker.spring.transaction;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +28,6 @@ public final class TransactionWatch implements AutoCloseable {
     private final @Nullable TransactionWatch outer = CURRENT.get();
     private final long rollbacksBefore = UNATTRIBUTED_ROLLBACKS.get();
 
-    /** How many transactions and savepoints have ended that had no other inside them. */
-    private int steps;
-
-    private final BitSet rolledBackSteps = new BitSet();
-    private boolean isInStep;
-    private boolean hasRolledBackAroundSteps;
     private boolean hasCommitted;
     private boolean hasRolledBack;
     private boolean isAsynchronous;
@@ -100,26 +92,9 @@ public final class TransactionWatch implements AutoCloseable {
         return UNATTRIBUTED_ROLLBACKS.get() != rollbacksBefore;
     }
 
-    /**
-     * Whether the thread has run one transaction or savepoint per message, one after the other, and has rolled back those of failed messages only.
-     * Commits alone do not match: they could be audit rows, while another thread has rolled back the batch.
-     */
-    public boolean matchesOneToOne(int messages, Set<Integer> failedIndexes) {
-        return steps == messages
-                && !hasRolledBackAroundSteps
-                && !rolledBackSteps.isEmpty()
-                && rolledBackSteps.stream().allMatch(failedIndexes::contains);
-    }
-
     private void ended(boolean committed, boolean isSavepoint) {
         hasCommitted |= committed && !isSavepoint;
         hasRolledBack |= !committed;
-        if (isInStep) {
-            rolledBackSteps.set(steps++, !committed);
-        } else {
-            hasRolledBackAroundSteps |= !committed;
-        }
-        isInStep = false;
     }
 
     @Override
@@ -140,14 +115,6 @@ public final class TransactionWatch implements AutoCloseable {
                     all.add(INSTANCE);
                     manager.setTransactionExecutionListeners(all);
                 }
-            }
-        }
-
-        @Override
-        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            TransactionWatch watch = CURRENT.get();
-            if (watch != null && failure == null && !transaction.isReadOnly()) {
-                watch.isInStep = true;
             }
         }
 

@@ -289,6 +289,36 @@ class RolledBackBatchTest extends ListenerFixture {
         }
     }
 
+    /** Two transactions for two messages, of which only the second is rolled back, as if each had its own. */
+    static class AuditsAPair extends Batches {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "c",
+                deadLetter = "dead.c",
+                maxAttempts = "1",
+                batch = true,
+                batchWait = "1h",
+                batchSize = "2")
+        void on(List<String> names) {
+            template.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
+            try {
+                template.executeWithoutResult(status -> names.forEach(this::writeUnlessBad));
+            } catch (IllegalStateException e) {
+                throw named(names);
+            }
+        }
+    }
+
+    @Test
+    void shouldNotTakeOtherCommitsForThoseOfTheMessages() throws Exception {
+        publish("a", "bad");
+
+        run(AuditsAPair.class);
+
+        assertThat(effects()).containsExactly("a");
+        awaitDeadLetters("bad");
+    }
+
     static class CommitsAfter extends Batches {
         @JetStreamListener(
                 stream = "IN",
@@ -432,7 +462,7 @@ class RolledBackBatchTest extends ListenerFixture {
         }
 
         BatchFailureException failure(Map<Integer, Exception> failures) {
-            return new BatchFailureException(failures);
+            return new BatchFailureException(failures).othersCommitted();
         }
 
         void letAnotherRequestRollBack() {
@@ -449,11 +479,6 @@ class RolledBackBatchTest extends ListenerFixture {
         @Override
         void book(String name) {
             CompletableFuture.runAsync(() -> super.book(name)).join();
-        }
-
-        @Override
-        BatchFailureException failure(Map<Integer, Exception> failures) {
-            return super.failure(failures).othersCommitted();
         }
     }
 
@@ -498,13 +523,13 @@ class RolledBackBatchTest extends ListenerFixture {
                 try {
                     book(name);
                 } catch (RuntimeException e) {
-                    throw new BatchStoppedException(names.indexOf(name), e);
+                    throw new BatchStoppedException(names.indexOf(name), e).othersCommitted();
                 }
             }
         }
     }
 
-    static class SendsMails extends CommitsEach {
+    static class SendsMailsAndSaysSo extends CommitsEach {
         @Override
         void book(String name) {
             calls.arguments().add(name);
@@ -515,10 +540,10 @@ class RolledBackBatchTest extends ListenerFixture {
         }
     }
 
-    static class SendsMailsAndSaysSo extends SendsMails {
+    static class SendsMails extends SendsMailsAndSaysSo {
         @Override
         BatchFailureException failure(Map<Integer, Exception> failures) {
-            return super.failure(failures).othersCommitted();
+            return new BatchFailureException(failures);
         }
     }
 

@@ -9,8 +9,8 @@ import org.apiguardian.api.API;
 
 /**
  * Thrown by a batch handler to report that specific messages failed, each with its own cause; the other messages succeeded. After a rollback
- * during the call, the handler is called again with the other messages, unless it has run one transaction per message on the calling thread, or
- * says {@link #othersCommitted()}. Code that stops at its first failure throws a {@link BatchStoppedException} instead.
+ * during the call, the handler is called again with the other messages, unless it says {@link #othersCommitted()}. Code that stops at its first
+ * failure throws a {@link BatchStoppedException} instead.
  *
  * @since 0.1.0
  */
@@ -70,10 +70,8 @@ public class BatchFailureException extends NatsException {
     }
 
     /** Whether any other rollback may have undone the work of a successful message. */
-    boolean isInDoubt(int handled, TransactionWatch transactions) {
-        return !areOthersCommitted
-                && transactions.mayHaveRolledBack()
-                && !transactions.matchesOneToOne(handled, failures.keySet());
+    boolean isInDoubt(TransactionWatch transactions) {
+        return !areOthersCommitted && transactions.mayHaveRolledBack();
     }
 
     /** The failures by index in the batch. */

@@ -123,7 +123,7 @@ final class BatchRun {
         if (handled <= failure.getFailures().size() || failure.isUndone(transactions)) {
             return 0;
         }
-        if (!failure.isInDoubt(handled, transactions)) {
+        if (!failure.isInDoubt(transactions)) {
             return handled;
         }
         if (!hasWarnedOfRollback.getAndSet(true)) {
