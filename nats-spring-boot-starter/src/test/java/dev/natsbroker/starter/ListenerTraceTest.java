@@ -78,7 +78,11 @@ class ListenerTraceTest {
             return step;
         }
 
-        @JetStreamListener(stream = "TRACED", consumer = "billing", subjects = "traced.stored.placed")
+        @JetStreamListener(
+                stream = "TRACED",
+                consumer = "billing",
+                subjects = "traced.stored.placed",
+                coreResults = "traced.billed")
         @SendTo("traced.billed")
         String bill() {
             return see("bill");

@@ -2,7 +2,10 @@ package dev.natsbroker.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.ReservedPort;
+import dev.natsbroker.spring.annotation.JetStreamListener;
+import dev.natsbroker.spring.core.JetStreamOperations;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -11,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.messaging.handler.annotation.SendTo;
 
 /** A cluster of nats-server checks a probe in another order than a single server does. */
 @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
@@ -59,5 +64,30 @@ class ReferencePartitionChangeTest extends PartitionChangeFixture {
         changeUnderTraffic(old, 4);
 
         assertHandledOnceAndInOrder();
+    }
+
+    record Forwarding() {
+        @JetStreamListener(stream = "FORWARDED", consumer = "forwarding", retryInterval = "20ms")
+        @SendTo("${target}")
+        String forward(String number) {
+            return number;
+        }
+    }
+
+    /** This server does not route a publish to its partition. */
+    @Test
+    void shouldFindThePartitionsOfAResultThatAnotherApplicationDeclares() {
+        start(2);
+        try (AnnotationConfigApplicationContext other = new AnnotationConfigApplicationContext()) {
+            server().and("target=" + root + ".placed", "nats.jetstream.streams.FORWARDED.subjects=forwarded")
+                    .applyTo(other);
+            other.register(NatsAutoConfiguration.class, Forwarding.class);
+            other.refresh();
+
+            other.getBean(JetStreamOperations.class)
+                    .publish("forwarded", Integer.toString(published.incrementAndGet()));
+
+            assertHandledOnceAndInOrder();
+        }
     }
 }

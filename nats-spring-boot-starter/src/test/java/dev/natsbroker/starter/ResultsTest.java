@@ -68,6 +68,7 @@ class ResultsTest {
                 stream = ORDERS,
                 consumer = "news",
                 subjects = "result.orders.told",
+                coreResults = "result.news.*",
                 autoStartup = "false")
         @SendTo({"result.news.raw", "result.invoices.told"})
         String tell(String order) {

@@ -53,6 +53,8 @@ class SentOnTest {
             }
             """;
 
+    private static final String CORE_RESULTS = "nats.jetstream.listeners.worker.core-results=";
+
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private NatsBroker broker;
     private Connection operator;
@@ -199,6 +201,16 @@ class SentOnTest {
     }
 
     @Test
+    void shouldWaitForAStreamThatAnotherApplicationHasYetToCreate() {
+        application("shop", CORE_RESULTS + "out.other").run(context -> {
+            publish("a", "good");
+
+            assertWaits(context, "coreResults");
+            assertEndsIn("OUT", context);
+        });
+    }
+
+    @Test
     void shouldWaitForAStreamThatHasStoredEarlierResults() throws Exception {
         streams.addStream(stream("OUT").build());
         application("shop").run(context -> {
@@ -216,7 +228,7 @@ class SentOnTest {
     @Test
     void shouldSendResultsToSubscribersBesideThoseForAStream() throws Exception {
         streams.addStream(stream("OUT").subjects("out.stored").build());
-        application("shop").run(context -> {
+        application("shop", CORE_RESULTS + "out.a,out.b").run(context -> {
             publish("a", "good");
             publish("stored", "good");
             publish("b", "good");
@@ -251,23 +263,22 @@ class SentOnTest {
     }
 
     @Test
-    void shouldSendResultsToSubscribersBesideThoseForADeclaredStreamOfAnotherAccount() throws Exception {
+    void shouldSendResultsToSubscribersBesideThoseForAStreamOfAnotherAccount() throws Exception {
         try (Connection bank = Nats.connect(urlOf("bank"))) {
             bank.jetStreamManagement().addStream(stream("OUT").build());
-            application("shop", "nats.jetstream.provision=none", "nats.jetstream.streams.OUT.subjects=out.bank")
-                    .run(context -> {
-                        publish("bank", "good");
-                        publish("a", "good");
+            application("shop", CORE_RESULTS + "out.a").run(context -> {
+                publish("bank", "good");
+                publish("a", "good");
 
-                        await().until(() -> countIn("JOBS") == 0 || problemOf(context) != null);
-                        assertThat(countIn("JOBS")).isZero();
-                    });
+                await().until(() -> countIn("JOBS") == 0 || problemOf(context) != null);
+                assertThat(countIn("JOBS")).isZero();
+            });
         }
     }
 
     @Test
     void shouldKeepAJobWhoseResultForSubscribersIsDenied() {
-        application("mute").run(context -> {
+        application("mute", CORE_RESULTS + "out.>").run(context -> {
             publish("a", "good");
 
             assertWaits(context, "out.a");

@@ -45,6 +45,7 @@ import org.springframework.util.ReflectionUtils;
  * @param retry Retries of messages whose handler failed.
  * @param errorHandler Name of the JetStreamErrorHandler bean that replaces the retries.
  * @param deadLetterSubject Dead letter subject; none for no dead letters.
+ * @param coreResults Subjects of results that are meant for core subscribers instead of a stream.
  * @param progress Whether progress acks restart the ack wait while the listener holds a message.
  * @param timeout Time after which the method is interrupted and counts as failed.
  * @param confirmTimeout Maximum time to wait for the server to confirm an ack or a publish.
@@ -83,6 +84,7 @@ record ListenerOverrides(
         @Nullable Retry retry,
         @Nullable String errorHandler,
         @Nullable String deadLetterSubject,
+        @Nullable List<String> coreResults,
         @Nullable Boolean progress,
         @Nullable Duration timeout,
         @Nullable Duration confirmTimeout,

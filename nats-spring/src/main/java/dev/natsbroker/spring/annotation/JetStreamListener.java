@@ -156,6 +156,14 @@ public @interface JetStreamListener {
      */
     String deadLetter() default "";
 
+    /**
+     * The {@code @SendTo} subjects, which may contain wildcards, whose results are core messages and need only a subscriber. A stream must
+     * acknowledge every other result. Not with an {@link #inbox}.
+     *
+     * @since 0.10.0
+     */
+    String[] coreResults() default {};
+
     /** Whether in-progress acknowledgements keep resetting the ack wait while the listener holds a message; true if not set. */
     String progress() default "";
 

@@ -227,6 +227,9 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
                     annotation.progress(),
                     ignored -> settings.progress(values.flag("progress", annotation.progress(), true)));
             text("deadLetter", annotation.deadLetter(), settings::deadLetterSubject);
+            if (annotation.coreResults().length > 0) {
+                settings.coreResults(values.texts("coreResults", annotation.coreResults()));
+            }
             JetStreamErrorHandler errorHandler =
                     values.optionalBean("errorHandler", annotation.errorHandler(), JetStreamErrorHandler.class);
             if (errorHandler != null) {

@@ -273,6 +273,9 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         requireForInbox(
                 acknowledges(wanted, how),
                 "an acknowledgement after the commit: use mode PULL or PUSH, and ack mode AUTO, CONFIRMED or BATCH");
+        requireForInbox(
+                how.coreResults().isEmpty(),
+                "a stream for its results, which go through the outbox: remove coreResults");
         return new InboxHandlers(chosen, wanted, new InboxOrigins(connection, how.jetStreamOptions()));
     }
 

@@ -12,7 +12,6 @@ import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.permission.Permission.Need;
 import dev.natsbroker.spring.support.SubjectOverlap;
 import dev.natsbroker.spring.topology.ConsumerDeclaration;
-import dev.natsbroker.spring.topology.SubjectFilters;
 import dev.natsbroker.spring.topology.Topology;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
@@ -52,18 +51,10 @@ final class ListenerPermissions {
     }
 
     void add(ListenerOperation method) {
-        method.sendTo().forEach(target -> addResults(target.subject()));
+        method.sendTo().forEach(target -> list.publish(Need.ESSENTIAL, "publish results", target.subject()));
         if (method.source() instanceof ListenerOperation.FromService service) {
             String named = "$SRV.*." + service.service();
             list.subscribe(Need.NEEDED, "be discovered, with the default prefix", "$SRV.*", named, named + ".*");
-        }
-    }
-
-    private void addResults(String subject) {
-        list.publish(Need.ESSENTIAL, "publish results", subject);
-        if (topology.streams().values().stream()
-                .noneMatch(stream -> new SubjectFilters(stream.getSubjects()).covers(subject))) {
-            list.publish(Need.NEEDED, "find out whether results are meant for a stream", api + "STREAM.NAMES");
         }
     }
 

@@ -300,8 +300,16 @@ class InboxListenerTest extends OutboxFixture {
         }
     }
 
+    static class ForSubscribers {
+        @JetStreamListener(stream = "IN", consumer = "billing", inbox = "true", coreResults = "news")
+        @SendTo("news")
+        String bill(String order) {
+            return order;
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {Asynchronous.class, Manual.class, Settling.class})
+    @ValueSource(classes = {Asynchronous.class, Manual.class, Settling.class, ForSubscribers.class})
     void shouldRejectAListenerThatCouldEscapeItsTransaction(Class<?> listener) {
         assertThatThrownBy(() -> start(listener)).hasStackTraceContaining("has an inbox, and so needs");
     }

@@ -14,6 +14,7 @@ import dev.natsbroker.test.PublishedMessage;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.NUID;
+import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DiscardPolicy;
@@ -380,5 +381,19 @@ class FunctionFailuresTest {
 
         await().until(() -> consumer().getAckFloor().getStreamSequence() == 1);
         assertThat(handled).hasSize(3);
+    }
+
+    @Test
+    void shouldNotTakeASubscriberForTheMissingStreamOfAResult() throws Exception {
+        start("plain", "nats.jetstream.publish-timeout=200ms", "nats.jetstream.delivery-timeout=200ms");
+        streams.deleteStream(out);
+        Subscription operator = other.jetStream().execute(connection -> connection.subscribe(out));
+
+        publish("tea");
+
+        assertThat(operator.nextMessage(LIMIT)).isNotNull();
+        await().until(() -> consumer().getDelivered().getConsumerSequence() > 1);
+        create(out);
+        await().until(() -> count(out) > 0);
     }
 }

@@ -2,7 +2,6 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
-import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.CurrentHandler;
@@ -299,9 +298,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     protected void doStart(Connection connection) {
         startFailure = null;
         if (!hasRun && handlers.single() instanceof JetStreamMethodHandler method) {
-            // Streams are declared on the default connection.
-            method.sendResultsBy(
-                    settings, getConnectionName().equals(NatsConnections.DEFAULT) ? streams.subjects() : List.of());
+            method.sendResultsBy(settings);
         }
         hasRun = true;
         JetStreamConsumption started = new JetStreamConsumption(

@@ -69,7 +69,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         this.allCalls = List.of(call);
         this.converters = converters;
         this.observation = observation;
-        this.results = resultPublisher(settings, List.of());
+        this.results = resultPublisher(settings);
     }
 
     /** Creates a handler that invokes the method which {@code selector} chooses for each message. */
@@ -88,7 +88,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         this.allCalls = List.copyOf(all.values());
         this.converters = converters;
         this.observation = observation;
-        this.results = resultPublisher(settings, List.of());
+        this.results = resultPublisher(settings);
     }
 
     /** Sets where to find the advice around each method; call it before the listener starts. */
@@ -96,13 +96,14 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         allCalls.forEach(call -> call.method.setAdvice(source));
     }
 
-    /** Called by the container, which knows the connection's domain and the subjects of the declared streams, before its first start. */
-    void sendResultsBy(ListenerSettings settings, List<String> declared) {
-        results = resultPublisher(settings, declared);
+    /** Called by the container, which knows the connection's domain, before its first start. */
+    void sendResultsBy(ListenerSettings settings) {
+        results = resultPublisher(settings);
     }
 
-    private ResultPublisher resultPublisher(ListenerSettings settings, List<String> declared) {
-        return new ResultPublisher(settings.jetStreamOptions(), settings.confirmTimeout(), declared, observation);
+    private ResultPublisher resultPublisher(ListenerSettings settings) {
+        return new ResultPublisher(
+                settings.jetStreamOptions(), settings.confirmTimeout(), settings.coreResults(), observation);
     }
 
     /** Called before the consumer's first message. */

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.jetstream.consumer.BatchLimits;
 import io.nats.client.JetStreamOptions;
 import java.time.Duration;
+import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterSubject subject of dead letters, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced; null for
  *     none
  * @param skipsFailed whether the application has chosen to have no dead letters, so that a message is skipped after its last attempt
+ * @param coreResults the subjects, which may contain wildcards, of results that are meant for core subscribers instead of a stream
  * @param confirmTimeout maximum time to wait for a confirmation from the server
  * @param shutdownTimeout maximum time to wait for running handlers when the listener stops
  * @param startupFailurePolicy what happens when the listener cannot start consuming
@@ -42,6 +44,7 @@ public record ListenerSettings(
         JetStreamErrorHandler errorHandler,
         @Nullable String deadLetterSubject,
         boolean skipsFailed,
+        List<String> coreResults,
         Duration confirmTimeout,
         Duration shutdownTimeout,
         StartupFailurePolicy startupFailurePolicy,
@@ -54,6 +57,7 @@ public record ListenerSettings(
 
     /** Validates the value ranges. */
     public ListenerSettings {
+        coreResults = List.copyOf(coreResults);
         atLeast("Concurrency", concurrency, 1);
         atLeast("Prefetch", prefetch, concurrency);
         atLeast("Batch size", batchSize, 1);
@@ -85,6 +89,7 @@ public record ListenerSettings(
                 errorHandler,
                 deadLetterSubject,
                 skipsFailed,
+                coreResults,
                 confirmTimeout,
                 shutdownTimeout,
                 startupFailurePolicy,
@@ -109,6 +114,7 @@ public record ListenerSettings(
         private boolean progress = true;
         private JetStreamErrorHandler errorHandler = RetrySettings.DEFAULT;
         private @Nullable String deadLetterSubject;
+        private List<String> coreResults = List.of();
         private Duration confirmTimeout = Duration.ofSeconds(5);
         private Duration shutdownTimeout = Duration.ofSeconds(10);
         private StartupFailurePolicy startupFailurePolicy = StartupFailurePolicy.RETRY;
@@ -174,6 +180,16 @@ public record ListenerSettings(
             return this;
         }
 
+        /**
+         * Sets the subjects, which may contain wildcards, of results that need only a core subscriber; none if not set.
+         *
+         * @since 0.10.0
+         */
+        public Builder coreResults(List<String> value) {
+            this.coreResults = value;
+            return this;
+        }
+
         /** Sets the maximum time to wait for a confirmation; 5 s if not set. */
         public Builder confirmTimeout(Duration value) {
             this.confirmTimeout = value;
@@ -229,6 +245,7 @@ public record ListenerSettings(
                     errorHandler,
                     skipsFailed ? null : deadLetterSubject,
                     skipsFailed,
+                    coreResults,
                     confirmTimeout,
                     shutdownTimeout,
                     startupFailurePolicy,

@@ -2,7 +2,6 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.topology.Topology;
 import io.nats.client.api.StreamConfiguration;
-import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -21,34 +20,12 @@ public interface StreamDefinitions {
     StreamConfiguration find(String name);
 
     /**
-     * The subjects of all declared streams.
-     *
-     * @hidden
-     */
-    @API(status = API.Status.INTERNAL)
-    default List<String> subjects() {
-        return List.of();
-    }
-
-    /**
      * The streams of a topology.
      *
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
     static StreamDefinitions of(Topology topology) {
-        return new StreamDefinitions() {
-            @Override
-            public @Nullable StreamConfiguration find(String name) {
-                return topology.findStream(name);
-            }
-
-            @Override
-            public List<String> subjects() {
-                return topology.streams().values().stream()
-                        .flatMap(stream -> stream.getSubjects().stream())
-                        .toList();
-            }
-        };
+        return topology::findStream;
     }
 }

@@ -14,6 +14,7 @@ import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.core.PublishFailures;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.Denials;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
@@ -64,7 +65,7 @@ public final class ConfirmedPublisher {
             String messageId,
             boolean isRepeat) {
         Headers all = withId(connection, subject, headers, payload, messageId);
-        Duration limit = wasUnanswered && lookUp(connection, subject) == Lookup.NO_STREAM
+        Duration limit = wasUnanswered && hasNoStream(connection, subject)
                 ? Collections.min(List.of(timeout, TIMEOUT_WITHOUT_STREAM))
                 : timeout;
         try {
@@ -105,7 +106,8 @@ public final class ConfirmedPublisher {
             if (e.getErrorCode() != 0) {
                 throw e;
             }
-            // The stream has no leader, or is gone. Neither is the fault of the message.
+            // The stream has no leader, is gone, or has partitions to discover. None is the fault of the message.
+            wasUnanswered = true;
             throw new NatsConnectionException(String.valueOf(e.getMessage()), e);
         }
     }
@@ -142,23 +144,20 @@ public final class ConfirmedPublisher {
         return streams.getStreamNames(subject.replace("\\", "\\\\").replace("\"", "\\\""));
     }
 
-    /** What the server says of a subject. It does not know the streams of other accounts and domains. */
-    enum Lookup {
-        STREAM,
-        NO_STREAM,
-        NO_ANSWER
-    }
-
-    Lookup lookUp(Connection connection, String subject) {
+    /** Whether the server says so. It does not know the streams of other accounts and domains. */
+    private boolean hasNoStream(Connection connection, String subject) {
+        if (Denials.wasRequestDenied(connection, "STREAM.NAMES")) {
+            return false;
+        }
         try {
             PartitionRouter partitions = Producers.of(connection, options).partitions();
             boolean isFound = partitions.routes().streamNameOf(subject) != null
                     || !streamsOf(connection.jetStreamManagement(lookups), subject)
                             .isEmpty()
                     || partitions.discoverOften(subject);
-            return isFound ? Lookup.STREAM : Lookup.NO_STREAM;
+            return !isFound;
         } catch (IOException | JetStreamApiException | IllegalStateException e) {
-            return Lookup.NO_ANSWER;
+            return false;
         }
     }
 }

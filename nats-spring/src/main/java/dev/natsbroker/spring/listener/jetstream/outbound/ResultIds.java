@@ -28,7 +28,7 @@ final class ResultIds {
 
     /** Publishes one result. */
     interface Publisher {
-        /** Returns the acknowledgement; null if no stream has the subject. */
+        /** Returns the acknowledgement; null if the result is meant for subscribers. */
         @Nullable
         PublishAck publish(String id);
     }

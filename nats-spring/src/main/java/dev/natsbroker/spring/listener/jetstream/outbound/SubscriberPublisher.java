@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes a message that is meant for core subscribers, and makes sure that there is one. Calls block. Thread-safe. */
 record SubscriberPublisher(Duration timeout) {
+
+    /** Zero would wait for ever. */
+    private static final Duration NO_WAIT = Duration.ofMillis(1);
     /**
      * The server sends "no responders" and a denial before it responds to the flush, so both are known when that returns.
      *
-     * @param answerWait how long to wait for an answer
-     * @return the answer; null if there is none
      * @throws NatsException if it has not reached a subscriber, or that is unknown
      */
-    @Nullable
-    Message publish(Connection connection, String subject, Headers headers, byte[] payload, Duration answerWait) {
+    void publish(Connection connection, String subject, Headers headers, byte[] payload) {
         String what = "Message to '" + subject + "'";
         try {
             Subscription answers = connection.subscribe(connection.createInbox());
@@ -32,7 +32,7 @@ record SubscriberPublisher(Duration timeout) {
                 connection.publish(subject, answers.getSubject(), headers, payload);
                 RoundTrips.flush(connection, timeout);
                 requireNoDenial(what, errorBefore, connection.getLastError());
-                return requireReceiver(connection, subject, answers.nextMessage(answerWait));
+                requireReceiver(connection, subject, answers.nextMessage(NO_WAIT));
             } finally {
                 answers.unsubscribe();
             }
@@ -56,7 +56,7 @@ record SubscriberPublisher(Duration timeout) {
         }
     }
 
-    private static @Nullable Message requireReceiver(Connection connection, String subject, @Nullable Message answer) {
+    private static void requireReceiver(Connection connection, String subject, @Nullable Message answer) {
         boolean refused =
                 answer != null && answer.isStatusMessage() && answer.getStatus().isNoResponders();
         if (refused || connection.getOptions().isNoNoResponders()) {
@@ -65,6 +65,5 @@ record SubscriberPublisher(Duration timeout) {
                             + "': no stream and no subscriber; add a stream for it",
                     null);
         }
-        return answer;
     }
 }

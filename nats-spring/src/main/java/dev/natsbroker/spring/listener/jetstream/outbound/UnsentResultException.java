@@ -6,7 +6,7 @@ import dev.natsbroker.spring.NatsException;
 public final class UnsentResultException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    UnsentResultException(NatsException cause) {
-        super(String.valueOf(cause.getMessage()), cause);
+    UnsentResultException(String remedy, NatsException cause) {
+        super(cause.getMessage() + remedy, cause);
     }
 }
