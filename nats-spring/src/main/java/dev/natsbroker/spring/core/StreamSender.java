@@ -11,6 +11,7 @@ import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.ObservedFuture;
 import dev.natsbroker.spring.support.OutboundMessage;
 import io.micrometer.observation.Observation;
 import io.nats.client.api.PublishAck;
@@ -128,35 +129,68 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
 
     private CompletableFuture<PublishAck> publishAsync(
             DefaultStreamMessageSpec spec, StreamMessage message, Observation observation) {
+        CallPublishes call = CallPublishes.ofThisThread();
         Producer producer;
         try {
             producer = producerFor(spec, message);
         } catch (NatsException e) {
             observation.error(e).stop();
-            return CompletableFuture.failedFuture(e);
+            return failedFuture(e, call);
         }
-        CompletableFuture<PublishAck> future = message.key() == null || spec.hasChosenOnFailure()
-                ? new CompletableFuture<>()
-                : new KeyedFuture<>(pausedKeys);
+        CompletableFuture<PublishAck> future =
+                message.key() == null || spec.hasChosenOnFailure() ? plainFuture(call) : new KeyedFuture<>(pausedKeys);
         KeyPolicy policy = future instanceof KeyedFuture<PublishAck> keyed ? keyed.policy() : policyOf(spec);
         producer.publishAsync(message, continuations, policy, outcome -> {
             if (outcome instanceof PublishOutcome.Stored stored) {
                 try {
                     observation.stop();
                 } finally {
-                    future.complete(stored.ack());
+                    complete(future, stored.ack(), null, call);
                 }
             } else {
                 RuntimeException failure = PublishFailures.exceptionOf(outcome, message, producer);
                 try {
                     observation.error(failure).stop();
                 } finally {
-                    // Dependent actions see a CompletionException, as for the other futures of the templates.
-                    future.completeExceptionally(new CompletionException(failure));
+                    complete(future, null, failure, call);
                 }
             }
         });
+        if (call != null) {
+            call.add();
+        }
         return future;
+    }
+
+    private static CompletableFuture<PublishAck> failedFuture(NatsException failure, @Nullable CallPublishes call) {
+        CompletableFuture<PublishAck> future = plainFuture(call);
+        if (call != null) {
+            call.add();
+            call.answer(future, failure);
+        }
+        future.completeExceptionally(failure);
+        return future;
+    }
+
+    private static CompletableFuture<PublishAck> plainFuture(@Nullable CallPublishes call) {
+        return call == null ? new CompletableFuture<>() : new ObservedFuture<>();
+    }
+
+    private static void complete(
+            CompletableFuture<PublishAck> future,
+            @Nullable PublishAck ack,
+            @Nullable RuntimeException failure,
+            @Nullable CallPublishes call) {
+        boolean isLast = call != null && call.answer(future, failure);
+        if (ack != null) {
+            future.complete(ack);
+        } else {
+            // Dependent actions see a CompletionException, as for the other futures of the templates.
+            future.completeExceptionally(new CompletionException(failure));
+        }
+        if (call != null && isLast) {
+            call.finish();
+        }
     }
 
     private static StreamMessage streamMessage(

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.core.CallPublishes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -101,6 +102,7 @@ public final class InboxEntry {
     @Nullable
     Object complete(Inbox.Transaction transaction, @Nullable Object returned) throws Exception {
         Object result = finisher.finish(returned);
+        CallPublishes.awaitThoseOfThisThread(); // after the commit, the inbox would skip the retry
         if (result != null) {
             results.accept(transaction, result);
         }

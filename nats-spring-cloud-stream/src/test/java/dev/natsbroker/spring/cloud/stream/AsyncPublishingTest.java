@@ -11,15 +11,19 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.properties.NatsProducerProperties;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.test.EmbeddedNats;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamConfiguration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
+import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageDeliveryException;
@@ -83,6 +87,31 @@ class AsyncPublishingTest {
         assertThat(error.getPayload())
                 .isInstanceOf(MessageDeliveryException.class)
                 .hasCauseInstanceOf(JetStreamException.class);
+    }
+
+    @Test
+    void shouldRedeliverAnInputWhoseResultWasNotStored() {
+        // given
+        properties.getExtension().setAsync(true);
+        QueueChannel results = fixture.receive("results", "group");
+        MessageChannel output = fixture.send("results", properties);
+        fixture.jetStream().execute(connection -> {
+            JetStreamManagement streams = connection.jetStreamManagement();
+            return streams.updateStream(
+                    StreamConfiguration.builder(streams.getStreamInfo("results").getConfiguration())
+                            .maximumMessageSize(1_000)
+                            .build());
+        });
+        AtomicInteger calls = new AtomicInteger();
+        DirectChannel input = new DirectChannel();
+        input.subscribe(order -> output.send(message(calls.incrementAndGet() == 1 ? "x".repeat(2_000) : "again")));
+        fixture.bind("orders", "group", input, BinderFixture.consumer());
+
+        // when
+        fixture.jetStream().publish("orders", "tea");
+
+        // then
+        assertThat(next(results)).isEqualTo("again");
     }
 
     @Test

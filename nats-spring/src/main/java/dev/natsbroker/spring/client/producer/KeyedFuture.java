@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.support.ObservedFuture;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>One gives each message a callback, and goes on publishing. It cannot close a gap, so its message fails alone.
  * </ul>
  */
-public final class KeyedFuture<T> extends CompletableFuture<T> {
+public final class KeyedFuture<T> extends ObservedFuture<T> {
     /** What the futures of one publish share. */
     private static final class Usage implements KeyPolicy {
         private final PausedKeys pausedKeys;
@@ -115,6 +116,11 @@ public final class KeyedFuture<T> extends CompletableFuture<T> {
     }
 
     @Override
+    public void failureTaken() {
+        usage.watch();
+    }
+
+    @Override
     public boolean completeExceptionally(Throwable failure) {
         if (usage.isCombined()) {
             usage.joined();
@@ -124,6 +130,7 @@ public final class KeyedFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
+        noteObserved();
         KeyedFuture<U> stage = new KeyedFuture<>(usage);
         stages.incrementAndGet();
         usage.lastStage = stage;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.ThreadContext;
+import dev.natsbroker.spring.core.CallPublishes;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
@@ -53,6 +54,13 @@ final class Worker implements Runnable {
     /** The deliveries of the batch, as they were taken from the queue; added by the worker, read by the thread that signals progress. */
     private final Queue<List<ListenerDelivery>> current = new ConcurrentLinkedQueue<>();
 
+    private final boolean acknowledges;
+    private final CallPublishes.Collector publishes = new CallPublishes.Collector();
+    private final PublishingCalls publishing = new PublishingCalls();
+
+    /** The deliveries of the current call that have succeeded, unless one of its publishes fails. */
+    private final List<ListenerDelivery> published = new ArrayList<>();
+
     private int currentCount;
     private ThreadContext context = ThreadContext.EMPTY;
     private volatile @Nullable ListenerDelivery single;
@@ -92,6 +100,8 @@ final class Worker implements Runnable {
         this.handler = handlers.single();
         this.batchHandler = handlers.batch();
         this.listener = listener;
+        this.acknowledges =
+                JetStreamConsumption.isAcknowledged(parts.consumer(), settings) && settings.ackMode() != AckMode.MANUAL;
     }
 
     /** Either a message handler or a batch handler; with a selector if the listener is a class. */
@@ -134,6 +144,7 @@ final class Worker implements Runnable {
             action.accept(one);
         }
         current.forEach(taken -> taken.forEach(action));
+        publishing.deliveries().forEach(action);
     }
 
     @Nullable
@@ -160,6 +171,9 @@ final class Worker implements Runnable {
         context = ThreadContext.capture();
         NatsListenerContainer before = CurrentHandler.enter(observer.container());
         AbortedTransactions.beginChecks(settings.id());
+        if (acknowledges) {
+            publishes.begin();
+        }
         try {
             if (batchHandler == null) {
                 handleMessages();
@@ -170,11 +184,24 @@ final class Worker implements Runnable {
             Thread.currentThread().interrupt();
         } finally {
             acknowledgeTogether();
+            publishes.end();
+            awaitPublishes();
             AbortedTransactions.endChecks();
             CurrentHandler.leave(before);
             thread = null;
             listener.ended();
         }
+    }
+
+    private void awaitPublishes() {
+        try {
+            if (listener.stopState() != Settlement.Stop.INTERRUPTING) { // or a handler may have had the interrupt
+                publishing.awaitAll();
+            }
+        } catch (InterruptedException e) {
+            log.debug("Listener '{}' waits no longer for its publishes", settings.id(), e);
+        }
+        publishing.abandon().forEach(delivery -> giveBack(delivery, "its publishes are not acknowledged yet"));
     }
 
     private void handleMessages() throws InterruptedException {
@@ -233,8 +260,46 @@ final class Worker implements Runnable {
     }
 
     private void endCall() {
+        if (!publishes.isEmpty()) {
+            settleAfter(Objects.requireNonNull(publishes.take()));
+        }
         hasWaitedForSchema = false;
         context.restore();
+    }
+
+    private void settleAfter(CallPublishes made) {
+        List<ListenerDelivery> deliveries = List.copyOf(published);
+        published.clear();
+        if (made.isFinished()) {
+            Throwable failure = made.failure();
+            deliveries.forEach(delivery -> settle(delivery, failure));
+        } else if (!deliveries.isEmpty()) {
+            publishing.add(made, deliveries, this::settleLater);
+        }
+    }
+
+    /** Runs on any thread, and so leaves alone the acknowledgements that the worker gathers. */
+    private void settleLater(List<ListenerDelivery> deliveries, @Nullable Throwable failure) {
+        NatsListenerContainer before = CurrentHandler.enter(observer.container());
+        try {
+            for (ListenerDelivery delivery : deliveries) {
+                if (failure == null) {
+                    countSuccess(delivery);
+                } else {
+                    counters.countFailed();
+                    settleAs(delivery, failure);
+                }
+            }
+            if (failure == null && settings.ackMode() == AckMode.CONFIRMED) {
+                confirmTogether(deliveries);
+            } else if (failure == null) {
+                Delivery.ackTogether(deliveries, false);
+            }
+        } catch (RuntimeException e) {
+            log.warn("Listener '{}' could not settle {}: it will be redelivered", settings.id(), deliveries.get(0), e);
+        } finally {
+            CurrentHandler.leave(before);
+        }
     }
 
     private void deliver(ListenerDelivery delivery, JetStreamMessageHandler handler) throws Exception {
@@ -355,7 +420,14 @@ final class Worker implements Runnable {
             Thread.interrupted(); // the flag would fail the nak or the dead letter, and end this worker
             gathered.send(); // so that a nak or a dead letter does not overtake them
             counters.countFailed();
+        } else if (!publishes.isEmpty()) {
+            published.add(delivery);
+            return;
         }
+        settleAs(delivery, failure);
+    }
+
+    private void settleAs(ListenerDelivery delivery, @Nullable Throwable failure) {
         ConsumerState consumer = delivery.consumer();
         switch (Settlement.of(failure, listener.stopState(), consumer.isOrdered(), delivery.canGoBack())) {
             case ACKNOWLEDGE -> succeeded(delivery);
@@ -377,9 +449,13 @@ final class Worker implements Runnable {
         delivery.giveBack();
     }
 
-    private void succeeded(ListenerDelivery delivery) {
+    private void countSuccess(ListenerDelivery delivery) {
         counters.countProcessed();
         delivery.consumer().failures().succeeded(delivery);
+    }
+
+    private void succeeded(ListenerDelivery delivery) {
+        countSuccess(delivery);
         switch (settings.ackMode()) {
             case AUTO, NONE -> acknowledge(delivery);
             case CONFIRMED -> {

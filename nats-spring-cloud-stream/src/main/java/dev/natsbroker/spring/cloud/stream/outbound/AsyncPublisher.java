@@ -2,7 +2,9 @@ package dev.natsbroker.spring.cloud.stream.outbound;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
+import dev.natsbroker.spring.support.ObservedFuture;
 import io.nats.client.impl.Headers;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,18 +37,24 @@ final class AsyncPublisher implements Publisher {
 
     @Override
     public void publish(String subject, Headers headers, Message<?> message) {
-        unconfirmed
-                .track(() -> jetStream
-                        .to(subject)
-                        .payload(message.getPayload())
-                        .headers(headers)
-                        .onFailure(StreamMessageSpec.OnFailure.CONTINUE)
-                        .publishAsync())
-                .whenComplete((ack, failure) -> {
-                    if (failure != null) {
-                        report(subject, message, failure);
-                    }
-                });
+        unconfirmed.track(() -> send(subject, headers, message)).whenComplete((ack, failure) -> {
+            if (failure != null) {
+                report(subject, message, failure);
+            }
+        });
+    }
+
+    private CompletableFuture<?> send(String subject, Headers headers, Message<?> message) {
+        CompletableFuture<?> stored = jetStream
+                .to(subject)
+                .payload(message.getPayload())
+                .headers(headers)
+                .onFailure(StreamMessageSpec.OnFailure.CONTINUE)
+                .publishAsync();
+        if (errors == null) {
+            ObservedFuture.leaveFailureToListener(stored);
+        }
+        return stored;
     }
 
     private void report(String subject, Message<?> message, Throwable failure) {

@@ -14,7 +14,7 @@ public class NatsProducerProperties {
     /** Provisioning mode for the stream. Defaults to the binder's setting. */
     private @Nullable Provision provision;
 
-    /** Whether to publish without waiting for the stream's acknowledgement. Failures go to the error channel. */
+    /** Whether to publish without waiting for the stream's acknowledgement. Failures go to the error channel, or else fail the input. */
     private boolean async;
 
     public boolean isCore() {
