@@ -315,8 +315,15 @@ public final class Producer {
         }
         if (state == State.NEW) {
             Dispatcher answers = connection.createDispatcher(this::answered);
-            answers.subscribe(sender.proof());
-            answers.subscribe(sender.replyPrefix() + "*");
+            boolean wasInterrupted = Thread.interrupted(); // jnats would drop the subscriptions silently
+            try {
+                answers.subscribe(sender.proof());
+                answers.subscribe(sender.replyPrefix() + "*");
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
             state = State.OPEN;
         }
     }
