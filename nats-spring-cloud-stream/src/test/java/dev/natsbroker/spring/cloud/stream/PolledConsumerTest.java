@@ -36,6 +36,7 @@ import org.springframework.cloud.stream.binder.PollableSource;
 import org.springframework.cloud.stream.binder.RequeueCurrentMessageException;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.integration.StaticMessageHeaderAccessor;
+import org.springframework.integration.acks.AcknowledgmentCallback;
 import org.springframework.messaging.MessageHandler;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 import org.springframework.messaging.converter.MessageConversionException;
@@ -293,5 +294,30 @@ class PolledConsumerTest {
         assertThat(streams.getConsumerInfo(name, name + "-group").getNumAckPending())
                 .isEqualTo(2);
         streams.deleteStream(name);
+    }
+
+    @Test
+    void shouldLetTheServerStoreADeadLetterAtMaxDeliverButNoneForARejection() throws Exception {
+        JetStreamManagement streams = fixture.jetStream().execute(Connection::jetStreamManagement);
+        properties.getExtension().setAutoBindDlq(true);
+        properties.getExtension().setMaxDeliver(1);
+        bind("limited");
+        fixture.send("limited").send(message("rejected"));
+        fixture.send("limited").send(message("exhausted"));
+
+        for (AcknowledgmentCallback.Status status :
+                List.of(AcknowledgmentCallback.Status.REJECT, AcknowledgmentCallback.Status.REQUEUE)) {
+            source.poll(message -> StaticMessageHeaderAccessor.getAcknowledgmentCallback(message)
+                    .acknowledge(status));
+        }
+
+        await().until(() -> streams.getConsumerInfo("limited", "limited-group")
+                        .getAckFloor()
+                        .getStreamSequence()
+                == 2);
+        String letters = "dead_limited_limited-group";
+        assertThat(streams.getStreamInfo(letters).getStreamState().getMsgCount())
+                .isOne();
+        assertThat(streams.getMessage(letters, 1).getData()).asString().isEqualTo("exhausted");
     }
 }

@@ -3,7 +3,8 @@ package dev.natsbroker.spring.listener.jetstream;
 import dev.natsbroker.spring.NatsException;
 
 /**
- * The cause of a dead letter for a message that reached its consumer's max deliver without being acknowledged.
+ * The cause of a dead letter for a message that reached its consumer's max deliver without being acknowledged, if the listener publishes it. A
+ * dead letter that the server stores has the cause {@code max_deliver}.
  *
  * @since 0.1.0
  */

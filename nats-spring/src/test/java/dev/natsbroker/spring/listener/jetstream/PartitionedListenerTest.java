@@ -345,8 +345,16 @@ class PartitionedListenerTest {
     @ValueSource(booleans = {true, false})
     void shouldDeadLetterAMisplacedMessageAndHandleItAfterARedrive(boolean byServer) throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener =
-                fixture.start(byCustomer().maxDeliver(byServer ? null : 5), withDeadLetters(), noting);
+        ListenerSettings.Builder settings = withDeadLetters();
+        if (!byServer) { // only the listener can split a dead letter
+            StreamConfiguration letters =
+                    fixture.management().getStreamInfo("D" + fixture.stream()).getConfiguration();
+            fixture.management()
+                    .updateStream(StreamConfiguration.builder(letters)
+                            .maximumMessageSize(100_000)
+                            .build());
+        }
+        JetStreamListenerContainer listener = fixture.start(byCustomer(), settings, noting);
 
         publishTo(3, keyIn(4), "misplaced");
         publishTo(5, keyIn(4), "misplaced");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerInfo;
@@ -23,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ack waits and retry delays, on a broker whose time stands still until the test moves it. */
 class RedeliveryTimersTest {
@@ -34,6 +37,15 @@ class RedeliveryTimersTest {
     final JetStreamFixture fixture = new JetStreamFixture(nats);
 
     private final AtomicInteger calls = new AtomicInteger();
+
+    private void createConsumerWithoutDeadLetters(int maxDeliver) {
+        fixture.container(
+                        nats.connectionFactory(),
+                        fixture.consumerSettings().maxDeliver(maxDeliver),
+                        fixture.settings(),
+                        (message, ack) -> {})
+                .provision();
+    }
 
     private void passAckWaitAfterCalls(int count) {
         await().until(() -> calls.get() == count);
@@ -59,6 +71,31 @@ class RedeliveryTimersTest {
         assertThat(calls).hasValue(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetTheServerStoreTheDeadLetterOfAMessageThatCrashesTheProcess(boolean isConsumerOld) throws Exception {
+        // given
+        fixture.createStream().createDeadLetterStream();
+        if (isConsumerOld) {
+            createConsumerWithoutDeadLetters(1);
+        }
+        fixture.publish("a", "x");
+        JetStreamListenerContainer crashing = fixture.start(
+                fixture.consumerSettings().maxDeliver(1),
+                fixture.settings().ackMode(AckMode.MANUAL).deadLetterSubject(fixture.deadLetters()),
+                (message, ack) -> calls.incrementAndGet());
+        await().until(() -> calls.get() == 1);
+
+        // when
+        crashing.stop();
+        passAckWaitAfterCalls(1);
+
+        // then
+        await().until(() -> fixture.deadLetterCount() == 1);
+        assertThat(fixture.storedDeadLetters().get(0).getHeaders().getFirst(NatsHeaders.DEAD_LETTER_CAUSE))
+                .isEqualTo("max_deliver");
+    }
+
     @Test
     void shouldMakeADeadLetterOfWhatTheServerGaveUpOn() throws Exception {
         // given
@@ -68,8 +105,9 @@ class RedeliveryTimersTest {
                         .build());
         fixture.createDeadLetterStream();
         fixture.publish("a", "x");
+        createConsumerWithoutDeadLetters(2);
         fixture.start(
-                fixture.consumerSettings().maxDeliver(2),
+                fixture.consumerSettings().maxDeliver(2).provision(Provision.NONE),
                 fixture.settings().ackMode(AckMode.MANUAL).deadLetterSubject(fixture.deadLetters()),
                 (message, ack) -> calls.incrementAndGet());
 
@@ -96,9 +134,10 @@ class RedeliveryTimersTest {
     void shouldMakeOneDeadLetterWhenSeveralInstancesListen() throws Exception {
         // given
         fixture.createStream().createDeadLetterStream();
+        createConsumerWithoutDeadLetters(1);
         for (int i = 0; i < 2; i++) {
             fixture.start(
-                    fixture.consumerSettings().maxDeliver(1),
+                    fixture.consumerSettings().maxDeliver(1).provision(Provision.NONE),
                     fixture.settings().ackMode(AckMode.MANUAL).deadLetterSubject(fixture.deadLetters()),
                     (message, ack) -> calls.incrementAndGet());
         }

@@ -12,10 +12,13 @@ final class AckCallback implements AcknowledgmentCallback {
 
     private static final Duration KEPT_DELAY = Duration.ofMinutes(1);
 
+    private static final String REJECTED = "rejected by the application";
+
     private final Ack ack;
     private final Thread receiver = Thread.currentThread();
     private volatile boolean auto;
     private volatile boolean keepsFailed;
+    private volatile boolean discardsRejected;
     private volatile boolean hasFailed;
 
     /** If {@code auto} is true, the handler's caller acknowledges after the handler returns. */
@@ -52,13 +55,21 @@ final class AckCallback implements AcknowledgmentCallback {
         if (hasFailed && keepsFailed) {
             ack.nak(KEPT_DELAY);
         } else {
-            ack.term("rejected by the application");
+            ack.term(
+                    discardsRejected && !hasFailed
+                            ? "{\"dead_letter\":false,\"message\":\"" + REJECTED + "\"}"
+                            : REJECTED);
         }
     }
 
     /** Sets whether a message stays unacknowledged after its last attempt. */
     void setKeepsFailed(boolean value) {
         keepsFailed = value;
+    }
+
+    /** Sets whether the server must be told to store no dead letter for a message that the application rejects. */
+    void setDiscardsRejected(boolean value) {
+        discardsRejected = value;
     }
 
     /** Records that the last attempt to handle the message has failed. */

@@ -41,6 +41,11 @@ record GroupConsumer(Source source, String name, boolean anonymous, NatsConsumer
         return Objects.requireNonNull(source.stream(), "stream");
     }
 
+    boolean limitsDeliveries() {
+        Integer limit = properties.getMaxDeliver();
+        return limit != null && limit > 0;
+    }
+
     /** Creates a listener endpoint that does not start automatically. */
     JetStreamListenerEndpoint endpoint(String id) {
         JetStreamListenerEndpoint endpoint = new JetStreamListenerEndpoint(id, stream(), name);

@@ -51,8 +51,13 @@ final class GroupConsumers {
     /** Creates the consumer if it is missing, so that it receives messages published from now on. Blocks until the server responds. */
     JetStreamListenerContainer provision(GroupConsumer consumer) {
         JetStreamListenerEndpoint endpoint = consumer.endpoint(consumer.name());
-        // With the server's dead letters, a polled message that the application rejects would become one.
-        endpoint.setSettings(settings -> settings.deadLetterSubject(null));
+        // Only the server can store the dead letter of a message that reaches the limit while nobody polls.
+        String letters = GroupConsumer.deadLetterTemplate(consumer.properties());
+        if (!consumer.limitsDeliveries()) {
+            endpoint.setSettings(settings -> settings.deadLetterSubject(null));
+        } else if (letters != null) {
+            endpoint.setSettings(settings -> settings.deadLetterSubject(letters));
+        }
         endpoint.setHandler((message, ack) -> {});
         JetStreamListenerContainer container = (JetStreamListenerContainer) factory.createContainer(endpoint);
         keep(consumer, container);

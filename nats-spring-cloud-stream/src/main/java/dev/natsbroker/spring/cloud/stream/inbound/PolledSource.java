@@ -143,6 +143,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
         Ack ack = Ack.of(fetched, CONFIRM_TIMEOUT);
         AckCallback callback = new AckCallback(ack, true);
         callback.setKeepsFailed(keepsFailed);
+        callback.setDiscardsRejected(consumer.limitsDeliveries() && settings.deadLetterSubject() != null);
         inWork.add(callback);
         return messages.of(
                 new JetStreamInboundMessage(fetched, null, ack),

@@ -64,9 +64,9 @@ record WantedConsumer(
         boolean mayAdd = present == null || listener.provision().mayUpdate();
         boolean goElsewhere = present != null && hasOtherDeadLetters(present);
         List<ConsumerConfiguration> choices = new ArrayList<>();
-        // At max deliver the server writes a cause of its own, where applications expect DeliveriesExhaustedException.
+        // Only the server can store the dead letter of a message whose last delivery has crashed the process.
         if (deadLetters != null
-                && (goElsewhere || (mayAdd && needed.getMaxDeliver() <= 0))
+                && (goElsewhere || mayAdd || needed.getMaxDeliver() > 0)
                 && !deadLetters.equals(DEAD_LETTER.configured(needed.getMetadata()))
                 && isSuitable.test(deadLetters)) {
             choices.add(with(needed, DEAD_LETTER, deadLetters));
