@@ -200,6 +200,7 @@ class NoLossTest {
                 "spring.cloud.stream.default.consumer.max-attempts=2",
                 "spring.cloud.stream.default.consumer.back-off-initial-interval=50",
                 "spring.cloud.stream.nats.default.consumer.ack-wait=3s",
+                "spring.cloud.stream.nats.bindings.flux-in-0.consumer.ack-mode=auto",
                 "spring.cloud.stream.bindings.batches-in-0.consumer.batch-mode=true"));
         for (String function : List.of("function", "batches", "flux")) {
             properties.add("spring.cloud.stream.bindings." + function + "-in-0.destination=work." + function);

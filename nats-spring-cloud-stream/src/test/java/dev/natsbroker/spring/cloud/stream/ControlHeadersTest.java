@@ -46,6 +46,7 @@ import reactor.core.publisher.Flux;
             "spring.cloud.stream.nats.default.producer.core=true",
             "spring.cloud.stream.bindings.copy-in-0.destination=in.copy",
             "spring.cloud.stream.bindings.copy-out-0.destination=out.copy",
+            "spring.cloud.stream.nats.bindings.flux-in-0.consumer.ack-mode=auto",
             "spring.cloud.stream.bindings.flux-in-0.destination=in.flux",
             "spring.cloud.stream.bindings.flux-out-0.destination=out.flux",
             "spring.cloud.stream.bindings.divert-in-0.destination=in.divert",

@@ -86,6 +86,16 @@ class FunctionFailuresTest {
         }
 
         @Bean
+        Consumer<Flux<String>> sink() {
+            return orders -> orders.subscribe(handled::add);
+        }
+
+        @Bean
+        Function<String, Flux<String>> expanding() {
+            return Flux::just;
+        }
+
+        @Bean
         Consumer<Message<List<Order>>> batch() {
             return orders -> {
                 handled.add(orders.getPayload().stream().map(Order::article).toList() + " with the headers of "
@@ -137,7 +147,9 @@ class FunctionFailuresTest {
         return startWithDefaults(
                 function,
                 Stream.concat(
-                                Stream.of("spring.cloud.stream.bindings.@-in-0.consumer.max-attempts=1"),
+                                Stream.of(
+                                        "spring.cloud.stream.bindings.@-in-0.consumer.max-attempts=1",
+                                        "spring.cloud.stream.nats.bindings.reactive-in-0.consumer.ack-mode=auto"),
                                 Stream.of(properties))
                         .toArray(String[]::new));
     }
@@ -395,5 +407,30 @@ class FunctionFailuresTest {
         await().until(() -> consumer().getDelivered().getConsumerSequence() > 1);
         create(out);
         await().until(() -> count(out) > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reactive", "sink", "expanding"})
+    void shouldNotBindAReactiveFunctionWithoutAnAckMode(String function) throws Exception {
+        startWithDefaults(function);
+
+        awaitDown("spring.cloud.stream.nats.bindings." + function + "-in-0.consumer.ack-mode");
+        assertThat(streams.getConsumerNames(in)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.cloud.stream.nats.default.consumer.ack-mode=manual",
+                "nats.jetstream.listener.ack-mode=auto",
+                "spring.cloud.stream.nats.default.consumer.core=true"
+            })
+    void shouldBindAReactiveFunctionWhoseAcksAreChosen(String property) throws Exception {
+        List<String> handled = startWithDefaults("reactive", property);
+
+        await().until(() -> {
+            publish("tea");
+            return !handled.isEmpty();
+        });
     }
 }

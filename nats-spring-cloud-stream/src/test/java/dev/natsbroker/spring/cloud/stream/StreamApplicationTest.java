@@ -56,6 +56,7 @@ import reactor.core.publisher.Flux;
             "spring.cloud.stream.nats.bindings.batch-in-0.consumer.batch-wait=1h",
             "spring.cloud.stream.bindings.texts-in-0.destination=texts.plain",
             "spring.cloud.stream.bindings.texts-in-0.consumer.batch-mode=true",
+            "spring.cloud.stream.nats.bindings.flux-in-0.consumer.ack-mode=auto",
             "spring.cloud.stream.bindings.flux-in-0.destination=flux.in",
             "spring.cloud.stream.bindings.flux-out-0.destination=flux.out",
             "spring.cloud.stream.bindings.parts-in-0.destination=partitions",

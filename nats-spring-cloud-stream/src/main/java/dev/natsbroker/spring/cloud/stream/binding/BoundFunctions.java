@@ -47,6 +47,22 @@ public record BoundFunctions(ApplicationContext context) {
                                 && found.isOutputTypePublisher());
     }
 
+    /** Whether the function of an input binding gets its messages through a {@code Flux}, as it also does if only its result is reactive. */
+    public boolean takesFlux(String input) {
+        return functions()
+                .filter(function -> function.getInputs().contains(input))
+                .anyMatch(function -> function.getInputs().size() > 1
+                        || function.getOutputs().size() > 1
+                        || (application().getBean(FunctionCatalog.class).lookup(function.getFunctionDefinition())
+                                        instanceof FunctionInvocationWrapper found
+                                && (found.isInputTypePublisher() || found.isOutputTypePublisher())));
+    }
+
+    /** Whether the application has set the ack mode of its listeners, which is the default of its bindings. */
+    public boolean hasDefaultAckMode() {
+        return isSet(context, "nats.jetstream.listener.ack-mode");
+    }
+
     /** Fails if the function of an input binding takes an Avro record that cannot read a registered version. */
     public void checkInput(String input) {
         ReceiverCheck check = application().getBeanProvider(ReceiverCheck.class).getIfAvailable();

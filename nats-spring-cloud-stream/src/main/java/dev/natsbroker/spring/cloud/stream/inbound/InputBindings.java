@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.PropertyMapper;
+import org.springframework.cloud.stream.binder.BinderException;
 import org.springframework.cloud.stream.binder.ConsumerProperties;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 import org.springframework.cloud.stream.binder.ProducerProperties;
@@ -68,6 +69,7 @@ public final class InputBindings {
             ExtendedConsumerProperties<NatsConsumerProperties> properties,
             Failures failures,
             Consumer<NatsListenerContainer> customizer) {
+        requireAckMode(properties);
         InboundAdapter adapter = newAdapter(destination, properties);
         if (properties.getExtension().isCore()) {
             addCoreListeners(adapter, destination, group, properties, atOnce(adapter.channel(false), failures));
@@ -87,6 +89,23 @@ public final class InputBindings {
                     new StreamListener(consumer, properties, messages, channel, errorHandler, consumers, customizer));
         }
         return adapter;
+    }
+
+    /** The binder cannot tell when a flux has finished with a message, so its own acknowledgement may come too early. */
+    private void requireAckMode(ExtendedConsumerProperties<NatsConsumerProperties> properties) {
+        @Nullable String binding = properties.getBindingName();
+        NatsConsumerProperties own = properties.getExtension();
+        boolean isChosen =
+                own.getAckMode() != null || settings(own).ackMode() != AckMode.AUTO || functions.hasDefaultAckMode();
+        if (binding != null && !own.isCore() && !isChosen && functions.takesFlux(binding)) {
+            String refusal = "Binding '" + binding
+                    + "' has a reactive function, and the binder cannot tell when that has finished with a message."
+                    + " Set spring.cloud.stream.nats.bindings." + binding
+                    + ".consumer.ack-mode to manual, and acknowledge through the header"
+                    + " acknowledgmentCallback; or to auto, which acknowledges on receipt, so that a shutdown or a crash can lose messages";
+            problems.set(binding, refusal);
+            throw new BinderException(refusal, null);
+        }
     }
 
     private InboundAdapter newAdapter(InputDestination destination, ConsumerProperties properties) {

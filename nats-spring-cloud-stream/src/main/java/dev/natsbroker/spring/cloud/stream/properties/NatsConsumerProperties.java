@@ -23,7 +23,7 @@ public class NatsConsumerProperties {
     /** Deliver policy of a new consumer. Defaults to all with a group, and to new without one. */
     private @Nullable DeliverPolicy deliverPolicy;
 
-    /** Acknowledgement mode. */
+    /** Acknowledgement mode. Required for a reactive function. */
     private @Nullable AckMode ackMode;
 
     /** Time after which the server redelivers an unacknowledged message. */
