@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.messaging.handler.annotation.Header;
 
@@ -81,6 +82,70 @@ class DelayedMessageTest extends ListenerFixture {
         run(Listens.class);
 
         assertThat(calls()).containsExactly("in.new now");
+    }
+
+    static class Limited extends Writer {
+        @JetStreamListener(stream = "IN", consumer = "c", maxDeliver = "1", deadLetter = "dead.c")
+        void on(String name, @Header(NatsHeaders.SUBJECT) String subject) {
+            calls.arguments().add(subject + ' ' + name);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WorkQueue, false", "Interest, false", "WorkQueue, true", "Interest, true"})
+    void shouldLetAScheduleWaitThatAnAckWouldRemove(RetentionPolicy retention, boolean isLimited) throws Exception {
+        allowSchedules(retention);
+        try (ListenerContext context = start(isLimited ? Limited.class : Listens.class)) {
+            // when
+            template()
+                    .to("in.1")
+                    .payload("never")
+                    .deliverAt(Instant.now().plus(NEVER), "in.due")
+                    .publish();
+            publish("marker");
+            await().until(() -> calls().contains("in.new marker"));
+
+            // then
+            assertThat(calls()).containsExactly("in.new marker");
+            assertThat(streams.getLastMessage("IN", "in.1").getData())
+                    .asString()
+                    .isEqualTo("never");
+
+            // when: the schedule is replaced
+            template()
+                    .to("in.1")
+                    .payload("job")
+                    .deliverAt(Instant.now().plusSeconds(1), "in.due")
+                    .publish();
+
+            // then
+            await().until(() -> calls().contains("in.due job"));
+            awaitSettled();
+        }
+
+        assertThat(calls()).containsExactly("in.new marker", "in.due job");
+        assertThat(stored("DEAD")).isEmpty();
+    }
+
+    static class OneAtATime {
+        @JetStreamListener(stream = "IN", consumer = "c", maxAckPending = "1")
+        void on(String name) {}
+    }
+
+    @Test
+    void shouldNameTheRemedyIfSchedulesStopTheConsumer() throws Exception {
+        allowSchedules(RetentionPolicy.WorkQueue);
+        template()
+                .to("in.1")
+                .payload("never")
+                .deliverAt(Instant.now().plus(NEVER), "in.due")
+                .publish();
+        publish("now");
+
+        try (ListenerContext context = start(OneAtATime.class)) {
+            await().untilAsserted(
+                            () -> assertThat(context.container().getProblem()).contains("deliverAt(time)"));
+        }
     }
 
     static class Audits extends Writer {

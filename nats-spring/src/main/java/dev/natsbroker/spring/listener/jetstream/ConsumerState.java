@@ -93,6 +93,18 @@ final class ConsumerState {
         return schedules;
     }
 
+    /** Settles a schedule whose message the listener gets when it is due. */
+    void passSchedule(ListenerDelivery delivery) {
+        if (!schedules.mustWait()) {
+            delivery.ack();
+            return;
+        }
+        schedules.warn(delivery);
+        if (acknowledged) {
+            failures.postpone(delivery, schedules.delay(failures.areDeliveriesLimited()));
+        }
+    }
+
     Admission admission() {
         return admission;
     }
@@ -111,7 +123,9 @@ final class ConsumerState {
     @Nullable
     String problem() {
         String misplaced = check == null ? null : check.problem();
-        return misplaced == null ? failures.problem() : misplaced;
+        String problem = misplaced == null ? failures.problem() : misplaced;
+        String standstill = failures.standstill();
+        return problem == null && standstill != null ? schedules.explain(standstill) : problem;
     }
 
     /** Adapts to the consumer, before its first message. */

@@ -80,8 +80,12 @@ final class Failures {
     @Nullable
     String problem() {
         String own = unsent.text();
-        String ofDeadLetters = own == null ? server.problem() : own;
-        return ofDeadLetters == null ? standstill : ofDeadLetters;
+        return own == null ? server.problem() : own;
+    }
+
+    @Nullable
+    String standstill() {
+        return standstill;
     }
 
     /** The messages of a stream that stay unacknowledged after their attempts. */
@@ -278,6 +282,16 @@ final class Failures {
             log.debug("{} stays unacknowledged", delivery, failure);
         }
         delivery.nak(delay);
+    }
+
+    /** Leaves a message unacknowledged without a call. It counts as kept, because it can stop the consumer in the same way. */
+    void postpone(Delivery delivery, Duration delay) {
+        messages.keep(delivery.message(), null, FailedMessages.KEPT_DELAY, clock);
+        try {
+            delivery.nak(delay);
+        } catch (RuntimeException e) {
+            log.debug("{} is redelivered after its ack wait", delivery, e);
+        }
     }
 
     /** The message is redelivered until its dead letter can be published. */

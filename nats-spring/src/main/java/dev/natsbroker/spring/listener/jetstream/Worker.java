@@ -327,8 +327,8 @@ final class Worker implements Runnable {
             consumer.leaveForNextStart(delivery);
             return true;
         }
-        if (consumer.schedules().passes(delivery.message())) {
-            delivery.ack();
+        if (consumer.schedules().contains(delivery.message())) {
+            consumer.passSchedule(delivery);
             return true;
         }
         if (listener.stopState() == Settlement.Stop.INTERRUPTING) { // taken too late to be marked as interrupted

@@ -6,6 +6,7 @@ import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,13 @@ import org.springframework.util.StringUtils;
 
 /** Recognizes a schedule whose message the same listener gets when it is due. A stream stores both, so the listener would run twice. Thread-safe. */
 public final class ReceivedSchedules {
+    private static final String REMEDY =
+            "Publish with deliverAfter(delay) or deliverAt(time), or give the listener subjects that leave out the schedules";
+
     private static final Logger log = LoggerFactory.getLogger(ReceivedSchedules.class);
+
+    /** The server removes a schedule that has ended, so it need not come again and use up a delivery. */
+    private static final Duration WITHOUT_REDELIVERY = Duration.ofDays(3_650);
 
     private final String listenerId;
     private final List<String> filters;
@@ -35,19 +42,38 @@ public final class ReceivedSchedules {
         retention = stream.getAllowMsgSchedules() ? stream.getRetentionPolicy() : null;
     }
 
-    /** Whether the message is to be acknowledged without a call. It is not where that would remove the schedule. */
-    public boolean passes(Message message) {
-        if (retention == null || !message.hasHeaders() || !targetsListener(message.getHeaders())) {
-            return false;
-        }
-        if (retention != RetentionPolicy.Limits && hasWarned.compareAndSet(false, true)) {
+    /** Whether the message is such a schedule, which must not reach the handler. */
+    public boolean contains(Message message) {
+        return retention != null && message.hasHeaders() && targetsListener(message.getHeaders());
+    }
+
+    /** Whether a schedule must stay unacknowledged, because an ack would remove it from the stream. */
+    public boolean mustWait() {
+        return retention != RetentionPolicy.Limits;
+    }
+
+    /** The delay after which a waiting schedule is to come again. */
+    public Duration delay(boolean areDeliveriesLimited) {
+        return areDeliveriesLimited ? WITHOUT_REDELIVERY : FailedMessages.KEPT_DELAY;
+    }
+
+    /** Logs once what becomes of the schedules that must wait. */
+    public void warn(Delivery schedule) {
+        if (hasWarned.compareAndSet(false, true)) {
             log.warn(
-                    "Listener '{}' handles the schedule on '{}' before it is due, because an ack removes it from this stream. Publish with"
-                            + " deliverAfter(delay) or deliverAt(time), or give the listener subjects that leave out the schedules",
+                    "Listener '{}' receives the schedule on '{}' before it is due, and an ack would remove it from this stream. {}. {}",
                     listenerId,
-                    message.getSubject());
+                    schedule.message().getSubject(),
+                    schedule.canGoBack()
+                            ? "Until then, it counts against max-ack-pending and blocks its key"
+                            : "Without acknowledgements, the delivery can do that too, so that the message is lost",
+                    REMEDY);
         }
-        return retention == RetentionPolicy.Limits;
+    }
+
+    /** Adds the schedules to the reason why a consumer has stopped, if it has received any. */
+    public String explain(String standstill) {
+        return hasWarned.get() ? standstill + ". Schedules that are not yet due count too. " + REMEDY : standstill;
     }
 
     private boolean targetsListener(Headers headers) {
