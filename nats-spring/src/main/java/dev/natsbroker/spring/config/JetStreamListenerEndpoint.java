@@ -290,6 +290,9 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         if (inbox != null) {
             requireTransactional(called);
         }
+        if (listener.acknowledges()) {
+            called.result().requireAwaited();
+        }
         return ListenerAdvice.of(listener, called.getBean(), called.getMethod());
     }
 

@@ -95,7 +95,7 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
     @Override
     ListenerHandler methodHandler(NatsListenerContainerFactory defaults) {
         ListenerMethod called = listenerMethod(defaults, BucketEntry.class);
-        called.result().warnIfIneffective(false);
+        called.result().requireEffective(false);
         called.checkArguments(ListenerKind.BUCKET, keys);
         Type type = entryType(method());
         return message ->

@@ -23,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
@@ -32,12 +30,12 @@ import org.springframework.core.Nullness;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
 /** Implements one method of an exchange interface, from metadata resolved up front. Thread-safe. */
 final class ExchangeMethod {
-    private static final Logger LOG = LoggerFactory.getLogger(ExchangeMethod.class);
     private static final boolean REACTOR =
             ClassUtils.isPresent("reactor.core.publisher.Mono", ExchangeMethod.class.getClassLoader());
 
@@ -113,12 +111,10 @@ final class ExchangeMethod {
                     .getType();
         }
         ResolvableType reply = isLater(returned.toClass()) ? returned.getGeneric(0) : returned;
-        if (ReactiveTypes.isOne(reply.toClass())) {
-            LOG.warn(
-                    "Method {} cannot read a reply as {}; return the value, a CompletableFuture or a Mono",
-                    method,
-                    reply);
-        }
+        Assert.isTrue(
+                !ReactiveTypes.isAsynchronous(reply.toClass()),
+                () -> "Method " + method + " cannot read a reply as " + reply
+                        + "; return the value, a CompletableFuture or a Mono");
         return GenericTypeResolver.resolveType(reply.getType(), type);
     }
 
@@ -128,9 +124,10 @@ final class ExchangeMethod {
         for (int i = 0; i < count; i++) {
             MethodParameter parameter = new MethodParameter(method, i).withContainingClass(type);
             parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
-            if (ReactiveTypes.isOne(parameter.getParameterType())) {
-                LOG.warn("Argument {} of {} is not subscribed to; pass its value, or a List of its values", i, method);
-            }
+            Assert.isTrue(
+                    !ReactiveTypes.isAsynchronous(parameter.getParameterType()),
+                    () -> "Argument " + parameter.getParameterIndex() + " of " + method
+                            + " would not be subscribed to; pass its value, or a List of its values");
             arguments.add(ExchangeArgument.of(parameter));
         }
         return arguments;

@@ -11,7 +11,7 @@ record MethodHandler(ListenerMethod method, boolean hasResult, boolean returnsSe
 
     static MethodHandler of(ListenerMethod method) {
         ResultType result = method.result();
-        result.warnIfIneffective(true);
+        result.requireEffective(true);
         return new MethodHandler(method, method.hasResult(), result.isSeveralMessages());
     }
 

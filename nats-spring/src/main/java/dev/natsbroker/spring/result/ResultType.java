@@ -11,6 +11,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /** What a listener method is declared to return. */
@@ -26,6 +27,9 @@ public final class ResultType {
             "kotlinx.coroutines.channels.ReceiveChannel",
             "org.springframework.web.context.request.async.DeferredResult",
             "org.springframework.web.context.request.async.WebAsyncTask");
+
+    private static final String REMEDY =
+            ". Finish the work in the method, or return a CompletableFuture, a Mono or a list of them";
 
     /** A type may be its own element, as {@code Path} is. */
     private static final int DEPTH_MAX = 8;
@@ -93,33 +97,45 @@ public final class ResultType {
     }
 
     /**
-     * Warns of a result that will not have the effect that its type suggests.
+     * Refuses a result that would be dropped, and warns of one that is not awaited.
      *
      * @param isSent whether the listener has somewhere to send results
      */
-    public void warnIfIneffective(boolean isSent) {
+    public void requireEffective(boolean isSent) {
         String name = ClassUtils.getQualifiedMethodName(method);
-        layers.stream()
-                .filter(ResultType::isIgnoredWork)
-                .forEach(type -> log.warn(
-                        "{} returns {}, which a listener neither runs nor awaits. Finish the work in the method, or return a"
-                                + " CompletableFuture, a Mono or a list of them",
-                        name,
-                        type));
-        if (!isSent && layers.stream().anyMatch(ResultType::isMessage)) {
-            log.warn(
-                    "The messages that {} returns are not sent. Name their subject with @SendTo or, in a batch or bucket listener,"
-                            + " publish them with a template",
-                    name);
+        for (ResolvableType type : layers) {
+            Assert.isTrue(
+                    !isNeverRun(type), () -> name + " returns " + type + ", which a listener never runs" + REMEDY);
+            if (isNotAwaited(type)) {
+                log.warn("{} returns {}, which a listener does not await{}", name, type, REMEDY);
+            }
+        }
+        Assert.isTrue(
+                isSent || layers.stream().noneMatch(ResultType::isMessage),
+                () -> "The messages that " + name
+                        + " returns would not be sent. Name their subject with @SendTo or, in a"
+                        + " batch or bucket listener, publish them with a template and return nothing");
+    }
+
+    /** For a listener that acknowledges a message when its method has returned. */
+    public void requireAwaited() {
+        for (ResolvableType type : layers) {
+            Assert.isTrue(
+                    !isNotAwaited(type),
+                    () -> ClassUtils.getQualifiedMethodName(method) + " returns " + type
+                            + ", so its message would be acknowledged before the work is done" + REMEDY
+                            + ". To acknowledge in your code, set ackMode to MANUAL");
         }
     }
 
-    private static boolean isIgnoredWork(ResolvableType type) {
+    private static boolean isNeverRun(ResolvableType type) {
         Class<?> raw = type.toClass();
         boolean isRxJava2 = raw.getPackageName().equals("io.reactivex") && kindOf(type) == ResultKind.VALUE;
-        return isRxJava2
-                || NOT_AWAITED.contains(raw.getName())
-                || ResultKind.isFunction(raw)
+        return isRxJava2 || ResultKind.isFunction(raw);
+    }
+
+    private static boolean isNotAwaited(ResolvableType type) {
+        return NOT_AWAITED.contains(type.toClass().getName())
                 || kindOf(type.asMap().getGeneric(1)).isWork();
     }
 

@@ -18,6 +18,7 @@ import dev.natsbroker.spring.listener.ErrorReplyException;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.reactivex.rxjava3.core.Single;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -35,6 +36,7 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.messaging.handler.annotation.Payload;
 import reactor.core.publisher.Mono;
+import reactor.util.function.Tuple2;
 import tools.jackson.databind.json.JsonMapper;
 
 class NatsExchangeTest {
@@ -234,8 +236,31 @@ class NatsExchangeTest {
         void send();
     }
 
+    interface ReactiveArgument {
+        @NatsExchange("a")
+        void send(Mono<String> payload);
+    }
+
+    interface UnreadableReply {
+        @NatsExchange("a")
+        Single<String> ask();
+    }
+
+    interface Pairs {
+        @NatsExchange("a")
+        void send(Tuple2<String, String> payload);
+    }
+
+    @Test
+    void shouldTakeAValueOfAReactiveLibrary() {
+        assertThat(new NatsExchangeProxyFactory(context().bean(NatsOperations.class)).createClient(Pairs.class))
+                .isNotNull();
+    }
+
     @Test
     void shouldRefuseWhatMakesNoSense() {
+        assertRefused(ReactiveArgument.class, "pass its value");
+        assertRefused(UnreadableReply.class, "return the value, a CompletableFuture or a Mono");
         assertRefused(Bare.class, "needs @NatsExchange, or a body");
         assertRefused(WrongVariables.class, "has @DestinationVariable arguments [c], but subject 'a.{b}'");
         assertRefused(TwoPayloads.class, "several arguments for the payload");

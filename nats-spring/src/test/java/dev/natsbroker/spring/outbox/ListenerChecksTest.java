@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.ListenerContext;
+import dev.natsbroker.spring.listener.jetstream.Ack;
+import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.observation.SendObservations;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -23,8 +25,11 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.support.GenericMessage;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /** Listeners whose work would not be in the transaction, or the database, that their authors mean. */
@@ -70,6 +75,34 @@ class ListenerChecksTest extends ListenerFixture {
         run(Defers.class);
 
         assertThat(log.lines()).anyMatch(line -> line.contains("has ended before the Mono"));
+    }
+
+    static class AcknowledgesLater {
+        @JetStreamListener(stream = "IN", consumer = "c", ackMode = AckMode.MANUAL)
+        public Disposable on(String name, Ack ack) {
+            return Mono.fromRunnable(ack::ack).subscribe();
+        }
+    }
+
+    static class ReturnsAMessageWithoutSubject {
+        @JetStreamListener(stream = "IN", consumer = "c")
+        public Message<String> on(String name) {
+            return new GenericMessage<>(name);
+        }
+    }
+
+    @Test
+    void shouldRunWorkThatIsNotAwaitedIfItAcknowledgesItself() throws Exception {
+        publish("tea");
+
+        run(AcknowledgesLater.class);
+
+        assertThat(log.lines()).anyMatch(line -> line.contains("does not await"));
+    }
+
+    @Test
+    void shouldRefuseToDropAReturnedMessage() {
+        assertThatThrownBy(() -> start(ReturnsAMessageWithoutSubject.class)).hasMessageContaining("@SendTo");
     }
 
     private ListenerContext startWithAdvice(int order) {

@@ -63,12 +63,12 @@ class JavaResultsTest extends SignatureContract {
         return tea();
     }
 
-    @Signature(sends = "tea")
+    @Signature(sends = "tea", returnsMessages = true)
     Message<String> message(List<String> orders) {
         return messageOf(tea());
     }
 
-    @Signature(sends = "tea")
+    @Signature(sends = "tea", returnsMessages = true)
     io.nats.client.Message nativeMessage(List<String> orders) {
         return new NatsMessage("any", null, tea().getBytes(UTF_8));
     }
@@ -98,32 +98,42 @@ class JavaResultsTest extends SignatureContract {
         return List.of(tea()).subList(0, 0);
     }
 
-    @Signature(sends = {"tea", "milk"})
+    @Signature(
+            sends = {"tea", "milk"},
+            returnsMessages = true)
     List<Message<String>> messages(List<String> orders) {
         return parcels();
     }
 
-    @Signature(sends = {"tea", "tea"})
+    @Signature(
+            sends = {"tea", "tea"},
+            returnsMessages = true)
     List<Message<String>> equalMessages(List<String> orders) {
         return Collections.nCopies(2, messageOf(tea()));
     }
 
-    @Signature
+    @Signature(returnsMessages = true)
     List<Message<String>> noMessages(List<String> orders) {
         return parcels().subList(0, 0);
     }
 
-    @Signature(sends = {"tea", "milk"})
+    @Signature(
+            sends = {"tea", "milk"},
+            returnsMessages = true)
     Message<?>[] arrayOfMessages(List<String> orders) {
         return parcels().toArray(Message<?>[]::new);
     }
 
-    @Signature(sends = {"milk", "tea"})
+    @Signature(
+            sends = {"milk", "tea"},
+            returnsMessages = true)
     Set<Message<String>> unorderedMessages(List<String> orders) {
         return Set.copyOf(parcels());
     }
 
-    @Signature(sends = {"tea", "milk"})
+    @Signature(
+            sends = {"tea", "milk"},
+            returnsMessages = true)
     Iterable<Message<String>> iterableOfMessages(List<String> orders) {
         return parcels()::iterator;
     }
@@ -133,7 +143,9 @@ class JavaResultsTest extends SignatureContract {
         return Stream.generate(this::tea).limit(1);
     }
 
-    @Signature(sends = {"tea", "milk"})
+    @Signature(
+            sends = {"tea", "milk"},
+            returnsMessages = true)
     Stream<Message<String>> streamOfMessages(List<String> orders) {
         return parcels().stream();
     }
@@ -153,7 +165,9 @@ class JavaResultsTest extends SignatureContract {
         return CompletableFuture.supplyAsync(this::tea).minimalCompletionStage();
     }
 
-    @Signature(sends = {"tea", "milk"})
+    @Signature(
+            sends = {"tea", "milk"},
+            returnsMessages = true)
     CompletableFuture<List<Message<String>>> futureOfMessages(List<String> orders) {
         return CompletableFuture.supplyAsync(this::parcels);
     }
@@ -183,12 +197,12 @@ class JavaResultsTest extends SignatureContract {
         return lazyTea().thenReturn(Optional.empty());
     }
 
-    @Signature
+    @Signature(returnsMessages = true)
     Mono<List<Message<String>>> monoOfNoMessages(List<String> orders) {
         return lazyTea().thenReturn(List.of());
     }
 
-    @Signature(sends = "tea")
+    @Signature(sends = "tea", returnsMessages = true)
     Message<Mono<String>> messageOfMono(List<String> orders) {
         return new GenericMessage<>(lazyTea());
     }
@@ -243,15 +257,15 @@ class JavaResultsTest extends SignatureContract {
         return Multi.createFrom().empty();
     }
 
-    @Signature(kinds = Kind.BATCH, warning = "neither runs nor awaits")
+    @Signature(
+            kinds = {Kind.JETSTREAM, Kind.BATCH},
+            refusal = "would be acknowledged before the work is done")
     Disposable subscription(List<String> orders) {
         return Mono.just(tea()).subscribe();
     }
 
-    @Signature(
-            kinds = {Kind.BATCH, Kind.BUCKET},
-            warning = "are not sent")
-    List<Message<String>> messagesWithoutSubject(List<String> orders) {
-        return parcels();
+    @Signature(refusal = "which a listener never runs")
+    Runnable task(List<String> orders) {
+        return this::tea;
     }
 }

@@ -23,6 +23,9 @@ public @interface Signature {
     /** The payloads of the results, for the kinds that send any. An empty reply does not count. */
     String[] sends() default {};
 
+    /** Whether it is declared to return messages, so that the kinds that send nothing refuse it. */
+    boolean returnsMessages() default false;
+
     /** A part of the failure of the start; empty if it starts. */
     String refusal() default "";
 

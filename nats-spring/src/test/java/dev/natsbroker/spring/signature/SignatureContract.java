@@ -38,6 +38,11 @@ public abstract class SignatureContract {
     private ListenerContext application;
 
     record Case(Method method, Signature signature, Kind kind, boolean fails) {
+        String refusal() {
+            boolean sendsNothing = kind == Kind.BATCH || kind == Kind.BUCKET;
+            return signature.returnsMessages() && sendsNothing ? "would not be sent" : signature.refusal();
+        }
+
         List<String> results() {
             return fails || kind == Kind.BATCH || kind == Kind.BUCKET ? List.of() : List.of(signature.sends());
         }
@@ -81,7 +86,7 @@ public abstract class SignatureContract {
     private static Stream<Case> casesOf(Method method, Signature signature) {
         return Stream.of(signature.kinds())
                 .flatMap(kind -> Stream.of(false, true).map(failing -> new Case(method, signature, kind, failing)))
-                .filter(each -> !each.fails() || signature.refusal().isEmpty());
+                .filter(each -> !each.fails() || each.refusal().isEmpty());
     }
 
     @ParameterizedTest(name = "{0}")
@@ -90,13 +95,12 @@ public abstract class SignatureContract {
         seen.clear();
         fails = tried.fails();
         try (Trial trial = new Trial(nats.client(), application, tried.kind())) {
-            if (tried.signature().refusal().isEmpty()) {
+            if (tried.refusal().isEmpty()) {
                 trial.listen(this, tried.method());
                 trial.deliver(tried.signature());
                 check(tried, trial);
             } else {
-                assertThatThrownBy(() -> trial.listen(this, tried.method()))
-                        .hasStackTraceContaining(tried.signature().refusal());
+                assertThatThrownBy(() -> trial.listen(this, tried.method())).hasStackTraceContaining(tried.refusal());
             }
         }
     }

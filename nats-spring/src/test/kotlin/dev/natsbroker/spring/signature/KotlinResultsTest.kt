@@ -66,7 +66,7 @@ class KotlinResultsTest : SignatureContract() {
     @Signature(sends = ["[\"tea\"]"])
     fun results(orders: List<String>): List<Result<String>> = listOf(runCatching { tea() })
 
-    @Signature
+    @Signature(returnsMessages = true)
     fun resultOfNoMessages(orders: List<String>): Result<List<Message<String>>> = runCatching { parcels().take(0) }
 
     @Signature(sends = ["tea"])
@@ -75,7 +75,7 @@ class KotlinResultsTest : SignatureContract() {
     @Signature(sends = ["\"tea\""])
     fun boxedValueClass(orders: List<String>): Deferred<Article> = scope.async { Article(tea()) }
 
-    @Signature(sends = ["tea", "milk"])
+    @Signature(sends = ["tea", "milk"], returnsMessages = true)
     fun sequenceOfMessages(orders: List<String>): Sequence<Message<String>> = sequence { yieldAll(parcels()) }
 
     @Signature(sends = ["tea"])
@@ -99,10 +99,10 @@ class KotlinResultsTest : SignatureContract() {
     @Signature(sends = ["tea"])
     suspend fun suspendedDeferred(orders: List<String>): Deferred<String> = later { scope.async { tea() } }
 
-    @Signature(sends = ["tea", "milk"])
+    @Signature(sends = ["tea", "milk"], returnsMessages = true)
     suspend fun suspendedMessages(orders: List<String>): List<Message<String>> = later { parcels() }
 
-    @Signature
+    @Signature(returnsMessages = true)
     suspend fun suspendedNoMessages(orders: List<String>): List<Message<String>> = later { parcels().take(0) }
 
     @Signature(sends = ["tea", "milk"])

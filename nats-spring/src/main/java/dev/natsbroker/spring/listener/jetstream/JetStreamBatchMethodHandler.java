@@ -49,7 +49,7 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
      */
     public JetStreamBatchMethodHandler(
             String listenerId, ListenerMethod method, @Nullable Duration timeout, ElementReader reader) {
-        method.result().warnIfIneffective(false);
+        method.result().requireEffective(false);
         this.reader = reader;
         this.called = method;
         this.method = new AwaitedMethod(listenerId, method, timeout, message -> {

@@ -200,7 +200,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
                     patterns.stream().filter(SubjectPattern::hasVariables).toList();
             this.sendTo = sendTo;
             ResultType result = method.result();
-            result.warnIfIneffective(!sendTo.isEmpty());
+            result.requireEffective(!sendTo.isEmpty());
             this.returnsSeveralMessages = result.isSeveralMessages();
             this.method = new AwaitedMethod(
                     settings.id(),

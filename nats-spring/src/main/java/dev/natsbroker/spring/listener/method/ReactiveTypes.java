@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.method;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,13 @@ public final class ReactiveTypes {
     /** Whether the type belongs to a reactive library. */
     public static boolean isOne(Class<?> type) {
         return NAMES.matcher(type.getName()).matches();
+    }
+
+    /** Whether it stands for values or work to come, unlike a library's tuples. */
+    public static boolean isAsynchronous(Class<?> type) {
+        return isOne(type)
+                && (CompletionStage.class.isAssignableFrom(type)
+                        || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null);
     }
 
     /** Returns null unless instances of this very type can be created from values. */
