@@ -191,6 +191,7 @@ class FailuresTest {
                 ShutdownApplication.class,
                 properties[0],
                 "nats.listener.timeout=100ms",
+                "nats.jetstream.listener.dead-letter-subject=none",
                 "nats.listener.shutdown-timeout=200ms");
         try (second) {
             second.getBean(Shutdown.class).stopping.countDown();

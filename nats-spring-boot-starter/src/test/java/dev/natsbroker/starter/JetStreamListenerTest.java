@@ -307,7 +307,7 @@ class JetStreamListenerTest {
 
         // then
         awaitSeen(expected);
-        await().untilAsserted(() -> assertThat(info("list").getNumAckPending()).isEqualTo(1));
+        await().untilAsserted(() -> assertThat(info("list").getNumAckPending()).isEqualTo(2));
         jetStream.execute(connection -> connection.jetStreamManagement().purgeStream("JS"));
         assertThat(info("list").getNumAckPending()).isZero();
     }
