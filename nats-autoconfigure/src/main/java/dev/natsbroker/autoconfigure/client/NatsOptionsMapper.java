@@ -297,6 +297,9 @@ final class NatsOptionsMapper {
     private void mapSsl(Options.Builder options) {
         NatsConnectionProperties.Ssl ssl = properties.getSsl();
         SslBundle bundle = details.getSslBundle();
+        if (bundle != null || ssl.isEnabled() || ssl.isTlsFirst()) {
+            requireNoPlainWebSocket();
+        }
         if (bundle != null) {
             options.sslContext(new CurrentSslContext(() -> currentBundle(bundle)));
         } else if (ssl.isEnabled()) {
@@ -304,6 +307,19 @@ final class NatsOptionsMapper {
         }
         if (ssl.isTlsFirst()) {
             options.tlsFirst();
+        }
+    }
+
+    private void requireNoPlainWebSocket() {
+        for (String server : details.getServers()) {
+            if (StringUtils.startsWithIgnoreCase(server.strip(), "ws://")) {
+                throw new InvalidNatsPropertiesException(
+                        "servers",
+                        Secrets.hideInAddress(server),
+                        "ws:// is never encrypted, and the connection has TLS settings; write wss://, or remove ssl.enabled,"
+                                + " ssl.bundle and ssl.tls-first",
+                        null);
+            }
         }
     }
 

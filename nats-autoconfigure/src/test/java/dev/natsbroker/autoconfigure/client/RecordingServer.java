@@ -28,6 +28,7 @@ final class RecordingServer implements AutoCloseable {
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
     private volatile SSLContext tls;
     private volatile List<String> announced = List.of();
+    private volatile List<String> announcedOverTls = List.of();
     private volatile boolean tlsFirst;
     private volatile boolean isProxy;
 
@@ -53,6 +54,11 @@ final class RecordingServer implements AutoCloseable {
 
     void announce(String... urls) {
         announced = List.of(urls);
+    }
+
+    /** Announces these after the login, as servers do. */
+    void announceOverTls(String... urls) {
+        announcedOverTls = List.of(urls);
     }
 
     void beginWithTls() {
@@ -83,7 +89,7 @@ final class RecordingServer implements AutoCloseable {
                 openTunnel(plain);
             }
             if (!tlsFirst) {
-                sendInfo(plain);
+                sendInfo(plain, announced);
             }
             SSLSocket secure = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true);
             secure.startHandshake();
@@ -91,7 +97,7 @@ final class RecordingServer implements AutoCloseable {
                     .getRequestedServerNames()
                     .forEach(name -> askedNames.add(new String(name.getEncoded(), UTF_8)));
             if (tlsFirst) {
-                sendInfo(secure);
+                sendInfo(secure, announced);
             }
             BufferedReader lines = new BufferedReader(new InputStreamReader(secure.getInputStream(), UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -99,6 +105,9 @@ final class RecordingServer implements AutoCloseable {
                     logins.add(line);
                 } else if (line.equals("PING")) {
                     secure.getOutputStream().write("PONG\r\n".getBytes(UTF_8));
+                    if (!announcedOverTls.isEmpty()) {
+                        sendInfo(secure, announcedOverTls);
+                    }
                 }
             }
         }
@@ -110,7 +119,7 @@ final class RecordingServer implements AutoCloseable {
         client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
     }
 
-    private void sendInfo(Socket client) throws IOException {
+    private static void sendInfo(Socket client, List<String> announced) throws IOException {
         String urls = announced.stream().map(url -> '"' + url + '"').collect(Collectors.joining(","));
         String info = "INFO {\"server_id\":\"A\",\"version\":\"2.15.0\",\"proto\":1,\"max_payload\":1048576,"
                 + "\"headers\":true,\"tls_required\":true,\"connect_urls\":[" + urls + "]}\r\n";

@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.client;
 
 import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,11 +25,14 @@ import io.nats.client.impl.NatsServerPool;
 import io.nats.client.impl.SocketDataPort;
 import io.nats.client.support.NatsInetAddress;
 import io.nats.client.support.NatsInetAddressProvider;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -288,8 +292,10 @@ class ServerNameTest {
         RecordingServer first = server("names");
         RecordingServer second = server(certificate);
         first.announce(host + ":" + second.port());
+        first.announceOverTls(host + ":" + second.port());
 
         application("nats.test", first).run(context -> {
+            context.getBean(Connection.class).flush(LIMIT);
             first.close();
 
             await().until(() -> second.logins.size() == 1);
@@ -297,13 +303,155 @@ class ServerNameTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "names, 127.0.0.1, nats.ssl.tls-first=false",
+        "names, other.test, nats.ssl.tls-first=false",
+        "other, other.test, nats.ssl.tls-first=true",
+        "other, other.test, nats.ssl.verify-hostname=false"
+    })
+    void shouldFailOverToAServerOfTheGreeting(String certificate, String host, String property) throws IOException {
+        RecordingServer first = server("names");
+        RecordingServer second = server(certificate);
+        first.announce(host + ":" + second.port());
+        if (property.equals("nats.ssl.tls-first=true")) {
+            List.of(first, second).forEach(RecordingServer::beginWithTls);
+        }
+
+        application("nats.test", first).withPropertyValues(property).run(context -> {
+            first.close();
+
+            await().until(() -> second.logins.size() == 1);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other, other.test",
+        "addresses, 127.0.0.1",
+        "other, opentls://other.test",
+        "other, ws://other.test",
+        "other, WS://shop@other.test"
+    })
+    void shouldTrustNoNameOrSchemeOfTheGreeting(String certificate, String address) throws IOException {
+        RecordingServer first = server("names");
+        RecordingServer second = server(certificate);
+        first.announce(address + ":" + second.port());
+
+        application("nats.test", first).run(context -> {
+            assertThat(context.getBean(Connection.class).getServers()).allMatch(url -> url.startsWith("tls://"));
+            first.close();
+
+            await().until(() ->
+                    !second.logins.isEmpty() || lastError(context).contains("announced only before the TLS handshake"));
+            assertThat(second.logins).isEmpty();
+        });
+    }
+
+    @Test
+    void shouldTakeNoLoginFromTheGreeting() throws IOException {
+        RecordingServer first = server("names");
+        RecordingServer second = server("names");
+        first.announce("other:account@nats.test:" + second.port());
+
+        application("nats.test", first).run(context -> {
+            first.close();
+
+            await().until(() -> second.logins.size() == 1);
+            assertThat(second.logins.get(0)).doesNotContain("account");
+        });
+    }
+
+    @Test
+    void shouldGiveAnAnnouncedServerTheSchemeOfItsAnnouncer() throws IOException {
+        RecordingServer first = server("names");
+        first.announce("other.test:1");
+        String dead = ClientFixture.NO_SERVER.replace("nats:", "opentls:");
+
+        application("nats.servers=" + dead + ",tls://nats.test:" + first.port())
+                .run(context -> assertThat(context.getBean(Connection.class).getServers())
+                        .contains("tls://other.test:1"));
+    }
+
+    @Test
+    void shouldKeepTrustingAServerThatALaterGreetingRepeats() throws IOException {
+        RecordingServer first = server("names");
+        RecordingServer second = server("localhost");
+        RecordingServer third = server("names");
+        first.announceOverTls("other.test:" + second.port(), "nats.test:" + third.port());
+        third.announce("other.test:" + second.port());
+
+        application("nats.test", first).run(context -> {
+            context.getBean(Connection.class).flush(LIMIT);
+            first.close();
+            await().until(() -> third.logins.size() == 1);
+            second.present("other");
+            third.close();
+
+            await().until(() -> second.logins.size() == 1);
+        });
+    }
+
+    @Test
+    void shouldFailOverInAClusterWithOneNamePerCertificate() throws Exception {
+        String member = "client_advertise: '%s', tls { cert_file: '%s', key_file: '%s', timeout: 60 }\n"
+                + "cluster { name: C, listen: '127.0.0.1:-1', routes: [%s] }";
+        RecordingServer second = server("other");
+        Path key = FILES.resolve("key.pem");
+        NatsBroker first = broker(member.formatted("nats.test:1", FILES.resolve("names.pem"), key, ""));
+        String advertised = "other.test:" + second.port();
+        broker(member.formatted(advertised, FILES.resolve("other.pem"), key, "'" + first.clusterUri() + "'"));
+        await().until(() -> greetingOf(first).contains(advertised));
+
+        application("nats.servers=tls://nats.test:" + first.port()).run(context -> {
+            context.getBean(Connection.class).flush(LIMIT);
+            ClientFixture.stop(first);
+
+            await().until(() -> second.logins.size() == 1);
+        });
+    }
+
+    private static String greetingOf(NatsBroker broker) throws IOException {
+        try (Socket socket = new Socket(V4, broker.port())) {
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ssl.enabled=true", "ssl.bundle=trust", "ssl.tls-first=true", "options.secure=true"})
+    void shouldRefuseAPlainWebSocketWithATlsSetting(String setting) {
+        application("nats.servers=" + plainWebSocket(), "nats.ssl.bundle=", "nats." + setting)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("wss://"));
+    }
+
+    @Test
+    void shouldRefuseAPlainWebSocketWithAnOwnContext() {
+        customized(
+                        application("nats.servers=" + plainWebSocket(), "nats.ssl.bundle="),
+                        (name, options) -> options.sslContext(TRUST.createSslContext()))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("wss://"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",wss://nats.test:1"})
+    void shouldUseAPlainWebSocketWithoutATlsSetting(String others) {
+        application("nats.servers=" + plainWebSocket() + others, "nats.ssl.bundle=", "nats.options.norandomize=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    private String plainWebSocket() {
+        return String.valueOf(broker("websocket { listen: '127.0.0.1:-1', no_tls: true, handshake_timeout: '60s' }")
+                .webSocketUri());
+    }
+
     @Test
     void shouldNotFailOverToAnAnnouncedServerOfAnotherName() throws IOException {
         RecordingServer first = server("names");
         RecordingServer second = server("other");
-        first.announce(V4 + ":" + second.port());
+        first.announceOverTls(V4 + ":" + second.port());
 
         application("nats.test", first).run(context -> {
+            context.getBean(Connection.class).flush(LIMIT);
             first.close();
 
             await().until(() -> lastError(context).contains("is for other.test, not for 127.0.0.1 or nats.test"));

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -24,6 +25,9 @@ final class DialingPool implements ServerPool {
     private final @Nullable ServerPool ofApplication;
     private final ServerPool servers;
     private final @Nullable NameCheck check;
+    /** The hosts that only a greeting has named. It precedes TLS, so anybody on the way may have written it. */
+    private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable Options options;
     private volatile @Nullable Attempt attempt;
     /** The name that a server has proved last. The addresses that it announces may prove it too, and get it as SNI. */
@@ -70,13 +74,37 @@ final class DialingPool implements ServerPool {
     public boolean acceptDiscoveredUrls(List<String> discovered) {
         List<String> urls = discovered.stream().map(ServerUrls::forClient).toList();
         Attempt current = attempt;
-        return current != null && current.holdsBack(urls) ? hasNews(urls) : servers.acceptDiscoveredUrls(urls);
+        if (current == null || !options().isTLSRequired()) {
+            return servers.acceptDiscoveredUrls(urls);
+        }
+        return current.announces(parsed(urls));
     }
 
-    private boolean hasNews(List<String> urls) {
+    private static List<NatsUri> parsed(List<String> urls) {
+        List<NatsUri> valid = new ArrayList<>();
+        for (String url : urls) {
+            try {
+                valid.add(new NatsUri(url));
+            } catch (URISyntaxException e) {
+                // jnats skips it too.
+            }
+        }
+        return valid;
+    }
+
+    private static String nameOf(NatsUri server) {
+        return CertifiedNames.canonical(ServerUrls.readable(server.getHost()));
+    }
+
+    private static String addressOf(NatsUri server) {
+        return server.getHost() + ":" + server.getPort();
+    }
+
+    private boolean hasNews(List<NatsUri> urls) {
         List<String> known = servers.getServerList();
         return !options().isIgnoreDiscoveredServers()
                 && urls.stream()
+                        .map(DialingPool::addressOf)
                         .anyMatch(url ->
                                 known.stream().noneMatch(old -> old.endsWith("/" + url) || old.endsWith("@" + url)));
     }
@@ -124,7 +152,7 @@ final class DialingPool implements ServerPool {
         mismatch = null;
         Attempt current = attempt;
         if (current != null) {
-            current.trust();
+            current.succeeded();
         }
         servers.connectSucceeded(original(server));
     }
@@ -163,13 +191,18 @@ final class DialingPool implements ServerPool {
     final class Attempt {
         private final NatsUri server;
         private final boolean isConfigured;
+        private final boolean isUnconfirmed;
         private final ReentrantLock lock = new ReentrantLock();
         private boolean trusted;
-        private @Nullable List<String> announced;
+        private boolean isConnected;
+        private @Nullable List<NatsUri> announced;
+        /** They came over TLS if the attempt succeeds without another handshake. Until then, they may be the greeting of the next address. */
+        private List<NatsUri> sinceHandshake = List.of();
 
         private Attempt(NatsUri server) {
             this.server = server;
             this.isConfigured = options().getNatsServerUris().stream().anyMatch(server::equivalent);
+            this.isUnconfirmed = !isConfigured && unconfirmed.contains(nameOf(server));
             this.trusted = !mustProveName();
         }
 
@@ -186,6 +219,20 @@ final class DialingPool implements ServerPool {
             return !isConfigured && server.hostIsIpAddress() && proven != null
                     ? proven
                     : CertifiedNames.canonical(server.getHost());
+        }
+
+        /** The name for a check that takes only one. */
+        String nameToProve() {
+            return isUnconfirmed ? expectedNames().iterator().next() : serverName();
+        }
+
+        void beginHandshake() {
+            lock.lock();
+            try {
+                sinceHandshake = List.of();
+            } finally {
+                lock.unlock();
+            }
         }
 
         void verify(CertifiedNames certified) throws NameMismatchException {
@@ -206,37 +253,82 @@ final class DialingPool implements ServerPool {
 
         private Set<String> expectedNames() {
             Set<String> names = new LinkedHashSet<>();
-            names.add(CertifiedNames.canonical(server.getHost()));
+            if (!isUnconfirmed) {
+                names.add(nameOf(server));
+            }
             if (!isConfigured) {
-                names.add(serverName());
-                for (NatsUri configured : options().getNatsServerUris()) {
-                    names.add(CertifiedNames.canonical(ServerUrls.readable(configured.getHost())));
+                String proven = provenName;
+                if (proven != null && server.hostIsIpAddress()) {
+                    names.add(proven);
                 }
+                options().getNatsServerUris().forEach(configured -> names.add(nameOf(configured)));
             }
             names.addAll(Objects.requireNonNull(check).otherNames());
             return names;
         }
 
         private String describe(Set<String> expected, CertifiedNames certified) {
+            String remedy = isUnconfirmed
+                    ? "This server was announced only before the TLS handshake, so its own name does not count. Add it to"
+                            + " the connection's servers, or add the expected name to its subject alternative names. "
+                    : "Connect with a name that the certificate has, or add the expected name to its subject"
+                            + " alternative names. ";
             return ("The certificate of " + server.getHost() + ":" + server.getPort() + " is for " + certified
                             + ", not for " + String.join(" or ", expected)
-                            + ". Connect with a name that the certificate has, or add the expected name to its subject"
-                            + " alternative names. "
+                            + ". " + remedy
                             + Objects.requireNonNull(check).remedy())
                     .trim();
         }
 
         /**
-         * Keeps the servers that arrive before the handshake until this one has proved its name. Otherwise another host could announce itself
-         * under its own name, and get the login at the next attempt.
+         * Returns whether any of the servers is new. Keeps those that arrive before the handshake until this one has proved its name, so that
+         * another host cannot replace the known servers.
          */
-        private boolean holdsBack(List<String> urls) {
+        private boolean announces(List<NatsUri> urls) {
             lock.lock();
             try {
+                sinceHandshake = urls;
                 if (!trusted) {
                     announced = urls;
+                    return hasNews(urls);
                 }
-                return !trusted;
+                boolean hasNews = accept(urls);
+                if (isConnected || options().isTlsFirst() || server.getScheme().equals("wss")) {
+                    confirm();
+                }
+                return hasNews;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Takes only hosts and ports: a scheme could turn TLS or its checks off, and a login would replace the application's. */
+        private boolean accept(List<NatsUri> urls) {
+            List<String> known = parsed(servers.getServerList()).stream()
+                    .map(DialingPool::nameOf)
+                    .toList();
+            urls.stream()
+                    .map(DialingPool::nameOf)
+                    .filter(name -> !known.contains(name))
+                    .forEach(unconfirmed::add);
+            // jnats would apply the first scheme among the configured URLs, which may be weaker than this server's.
+            boolean isUniform = options().getNatsServerUris().stream()
+                    .allMatch(configured -> configured.getScheme().equals(server.getScheme()));
+            String scheme = isUniform ? "" : server.getScheme() + "://";
+            return servers.acceptDiscoveredUrls(
+                    urls.stream().map(url -> scheme + addressOf(url)).toList());
+        }
+
+        private void confirm() {
+            sinceHandshake.forEach(url -> unconfirmed.remove(nameOf(url)));
+        }
+
+        private void succeeded() {
+            lock.lock();
+            try {
+                trust();
+                isConnected = true;
+                confirm();
             } finally {
                 lock.unlock();
             }
@@ -257,7 +349,7 @@ final class DialingPool implements ServerPool {
             try {
                 trusted = true;
                 if (announced != null) {
-                    servers.acceptDiscoveredUrls(announced);
+                    accept(announced);
                     announced = null;
                 }
             } finally {

@@ -33,7 +33,7 @@ final class NameCheckingContext extends SSLContext {
         this.check = check;
     }
 
-    private static SSLContext baseOf(SSLContext context) {
+    static SSLContext baseOf(SSLContext context) {
         return context instanceof NameCheckingContext earlier ? earlier.base : context;
     }
 
@@ -72,7 +72,9 @@ final class NameCheckingContext extends SSLContext {
         protected SSLEngine engineCreateSSLEngine(String host, int port) {
             try {
                 DialingPool.Attempt attempt = pool.attempt();
-                SSLEngine engine = base.createSSLEngine(attempt.serverName(), port);
+                attempt.beginHandshake();
+                SSLEngine engine = base.createSSLEngine(
+                        attempt.mustProveName() ? attempt.nameToProve() : attempt.serverName(), port);
                 SSLParameters parameters = engine.getSSLParameters();
                 if (attempt.mustProveName()) {
                     parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -130,6 +132,7 @@ final class NameCheckingContext extends SSLContext {
         }
 
         private static Socket named(DialingPool.Attempt attempt, Socket socket) {
+            attempt.beginHandshake();
             SSLSocket tls = (SSLSocket) socket;
             SSLParameters parameters = tls.getSSLParameters();
             parameters.setServerNames(indication(attempt.serverName()));
