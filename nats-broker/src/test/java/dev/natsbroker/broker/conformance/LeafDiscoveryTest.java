@@ -66,6 +66,24 @@ class LeafDiscoveryTest {
     }
 
     @Test
+    void shouldLearnNoServerBeforeTheTlsHandshake() {
+        assumeFalse(TestServer.isReference());
+        try (TestServer server = startLeafNode("tls { timeout: 60 }")) {
+            try (RawClient hub = first.accept()) {
+                hub.send(first.info(",\"tls_required\":true" + bothAnd(second.address())));
+                hub.receive(1); // of the handshake
+            }
+
+            Await.until("the next attempt", () -> {
+                server.advance(Duration.ofSeconds(2));
+                assertThat(second.wasDialed()).isFalse();
+                return first.wasDialed();
+            });
+            assertThat(second.wasDialed()).isFalse();
+        }
+    }
+
+    @Test
     void shouldKeepToItsUrlsIfItIsToldTo() {
         try (TestServer server = startLeafNode("ignore_discovered_servers: true")) {
             try (LeafPeer hub = first.admit(bothAnd(second.address()))) {

@@ -95,7 +95,9 @@ final class SolicitedLeafNode extends LeafNode {
         } else {
             limitAnnounced(said);
         }
-        if (!isClosing()) { // listeners of other types advertise addresses, too
+        // Listeners of other types advertise addresses, too. An INFO that TLS follows may be forged, and the hub
+        // repeats its addresses.
+        if (isDecoding()) {
             remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
         }
     }
