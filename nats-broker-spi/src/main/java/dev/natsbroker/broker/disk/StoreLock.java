@@ -82,7 +82,7 @@ public final class StoreLock implements AutoCloseable {
 
     private static LockedFile lock(Path root) throws IOException {
         Path path = root.resolve(NAME);
-        FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel file = PrivateFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = tryLock(file);

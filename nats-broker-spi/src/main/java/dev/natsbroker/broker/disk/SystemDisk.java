@@ -90,7 +90,7 @@ final class SystemDisk implements Disk {
     }
 
     private static FileChannel channel(Path path, OpenOption... options) throws IOException {
-        return withReserve(() -> FileChannel.open(path, options));
+        return withReserve(() -> PrivateFiles.open(path, options));
     }
 
     private static <T> T withReserve(DescriptorReserve.Opener<T> opener) throws IOException {
@@ -199,7 +199,7 @@ final class SystemDisk implements Disk {
     @Override
     public void createDirectories(Path directory) throws IOException {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
         } catch (IOException e) {
             throw tellingSpace("make", directory, e);
         }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.ListenOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.PrivateFiles;
 import dev.natsbroker.broker.disk.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,7 +78,7 @@ final class DefaultStore implements AutoCloseable {
             if (!ownerOf(directory).equals(wanted)) {
                 return null; // not locked, because its owner may be locking it right now
             }
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             StoreLock lock = StoreLock.take(directory);
             DefaultStore claimed = null;
             try {

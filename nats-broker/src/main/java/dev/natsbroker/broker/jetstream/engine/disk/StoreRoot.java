@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.PrivateFiles;
 import dev.natsbroker.broker.disk.StoreLock;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
 import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
@@ -66,7 +67,12 @@ public final class StoreRoot implements AutoCloseable {
         for (Path parent : parentsOfNew) {
             disk.syncDirectory(parent);
         }
-        return new StoreRoot(disk, root, disk.lock(root));
+        StoreLock lock = disk.lock(root);
+        if (lock != null) { // a disk in memory may use the path of a real directory
+            // Not the store directory around it, which may be shared, or be the root of a volume.
+            PrivateFiles.restrict(root);
+        }
+        return new StoreRoot(disk, root, lock);
     }
 
     public Path path() {
