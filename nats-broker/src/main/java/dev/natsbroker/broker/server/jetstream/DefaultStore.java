@@ -6,19 +6,24 @@ import dev.natsbroker.broker.config.ListenOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.PrivateFiles;
 import dev.natsbroker.broker.disk.StoreLock;
+import dev.natsbroker.broker.jetstream.engine.disk.StoreHome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The store directory of a server that configures none: {@code nats}, {@code nats-2} and so on in the system's temporary directory. Each holds
- * a file with the address of its server, by which the next start finds it again, and is locked while the server runs.
+ * the address and the name of its server, by which the next start finds it again, and is locked while the server runs. Servers without a
+ * name cannot be told apart once they change their port, so such a server takes the first of their directories that is free.
  */
 final class DefaultStore implements AutoCloseable {
-    private static final String OWNER = "server";
+    private static final String ADDRESS = "server";
+    private static final String NAME = "server-name";
     private static final int MOST = 1_000;
 
     private final @Nullable Path directory;
@@ -39,11 +44,11 @@ final class DefaultStore implements AutoCloseable {
             return new DefaultStore(null, null);
         }
         Path first = Objects.requireNonNull(options.jetStream().dataDirectory().getParent());
-        return claim(first, nameOf(options));
+        return claim(first, options);
     }
 
-    /** The name that identifies a server across restarts. Unnamed servers on a random port are interchangeable. */
-    private static String nameOf(BrokerOptions options) {
+    /** Without a fixed port, the name stands for the address. */
+    private static String addressOf(BrokerOptions options) {
         ListenOptions listen = options.listen();
         String name = options.identity().serverName();
         return listen.port() > 0 ? listen.host() + ":" + listen.port() : Objects.requireNonNullElse(name, "any port");
@@ -55,35 +60,72 @@ final class DefaultStore implements AutoCloseable {
      * @param first the first of the directories
      * @throws IOException if none is available
      */
-    static DefaultStore claim(Path first, String server) throws IOException {
-        for (String wanted : new String[] {server, ""}) {
-            for (int number = 1; number <= MOST; number++) {
-                Path directory = number == 1 ? first : first.resolveSibling(first.getFileName() + "-" + number);
-                if (wanted.equals(server) && !Files.exists(directory)) {
-                    break; // no further directories exist from earlier runs
-                }
-                DefaultStore claimed = tryClaim(directory, wanted, server);
-                if (claimed != null) {
-                    return claimed;
-                }
+    static DefaultStore claim(Path first, BrokerOptions options) throws IOException {
+        Owner self = new Owner(
+                addressOf(options),
+                Objects.requireNonNullElse(options.identity().serverName(), ""));
+        List<Path> all = IntStream.rangeClosed(1, MOST)
+                .mapToObj(number -> number == 1 ? first : first.resolveSibling(first.getFileName() + "-" + number))
+                .toList();
+        List<Path> existing = all.stream().filter(Files::exists).toList();
+        for (Rule rule : rulesOf(self, options)) {
+            DefaultStore claimed = claimAny(existing, rule, self);
+            if (claimed != null) {
+                return claimed;
             }
         }
-        throw new IOException(
-                "All of " + first + " to " + first + "-" + MOST + " belong to other servers: name a store_dir");
+        DefaultStore unowned =
+                claimAny(all, (directory, owner) -> owner.address().isEmpty(), self);
+        if (unowned == null) {
+            throw new IOException(
+                    "All of " + first + " to " + first + "-" + MOST + " belong to other servers: name a store_dir");
+        }
+        return unowned;
     }
 
-    /** Claims the directory if its file holds {@code wanted}; null if it does not, or may not be used. */
-    private static @Nullable DefaultStore tryClaim(Path directory, String wanted, String server) {
+    /** The directories that may be the server's, the most certain first. */
+    private static List<Rule> rulesOf(Owner self, BrokerOptions options) {
+        String onAllInterfaces =
+                ListenOptions.DEFAULT_HOST + ":" + options.listen().port();
+        boolean isNamed = options.identity().serverName() != null;
+        return List.of(
+                (directory, owner) -> owner.address().equals(self.address()) && owner.mayBeNamedLike(self),
+                (directory, owner) -> owner.address().equals(onAllInterfaces) && owner.mayBeNamedLike(self),
+                (directory, owner) -> isNamed && Objects.equals(owner.name(), self.name()),
+                (directory, owner) -> owner.address().equals(self.address()),
+                // The store of a cluster's member suits no other server, and no other store suits a member.
+                (directory, owner) ->
+                        owner.mayBeNamedLike(self) && !options.hasJetStreamCluster() && !isOfMember(directory));
+    }
+
+    private static boolean isOfMember(Path directory) throws IOException {
+        Path data = JetStreamOptions.builder().storeDirectory(directory).build().dataDirectory();
+        return Files.exists(StoreHome.in(Disk.system(), data).resolve("cluster").resolve("identity"));
+    }
+
+    private static @Nullable DefaultStore claimAny(List<Path> directories, Rule rule, Owner self) {
+        for (Path directory : directories) {
+            DefaultStore claimed = tryClaim(directory, rule, self);
+            if (claimed != null) {
+                return claimed;
+            }
+        }
+        return null;
+    }
+
+    /** Claims the directory if the rule holds; null if it does not, or if the directory may not be used. */
+    private static @Nullable DefaultStore tryClaim(Path directory, Rule rule, Owner self) {
         try {
-            if (!ownerOf(directory).equals(wanted)) {
+            if (!rule.holds(directory, Owner.of(directory))) {
                 return null; // not locked, because its owner may be locking it right now
             }
             PrivateFiles.createDirectories(directory);
             StoreLock lock = StoreLock.take(directory);
             DefaultStore claimed = null;
             try {
-                if (ownerOf(directory).equals(wanted)) {
-                    Files.writeString(directory.resolve(OWNER), server);
+                if (rule.holds(directory, Owner.of(directory))) {
+                    Files.writeString(directory.resolve(ADDRESS), self.address());
+                    Files.writeString(directory.resolve(NAME), Objects.requireNonNull(self.name()));
                     claimed = new DefaultStore(directory, lock);
                 }
                 return claimed;
@@ -97,9 +139,30 @@ final class DefaultStore implements AutoCloseable {
         }
     }
 
-    private static String ownerOf(Path directory) throws IOException {
-        Path owner = directory.resolve(OWNER);
-        return Files.exists(owner) ? Files.readString(owner) : "";
+    private interface Rule {
+        boolean holds(Path directory, Owner owner) throws IOException;
+    }
+
+    /**
+     * The server that has used a directory last.
+     *
+     * @param address empty if there was none
+     * @param name empty if it had none; null if the directory does not record it
+     */
+    private record Owner(String address, @Nullable String name) {
+        static Owner of(Path directory) throws IOException {
+            return new Owner(
+                    Objects.requireNonNullElse(textOf(directory.resolve(ADDRESS)), ""),
+                    textOf(directory.resolve(NAME)));
+        }
+
+        private static @Nullable String textOf(Path file) throws IOException {
+            return Files.exists(file) ? Files.readString(file) : null;
+        }
+
+        boolean mayBeNamedLike(Owner other) {
+            return name == null || name.equals(other.name);
+        }
     }
 
     /** The options with this directory, if there is one. */
@@ -109,7 +172,7 @@ final class DefaultStore implements AutoCloseable {
                 : options.toBuilder().storeDirectory(directory).build();
     }
 
-    /** Releases the directory for the next server with the same name. */
+    /** Releases the directory for the next start. */
     @Override
     public void close() {
         if (lock != null) {
