@@ -65,12 +65,13 @@ public final class NatsBrokerAutoConfiguration {
             JetStreamMapping.enableIfConfigured(builder, binding.bound().sources());
             embedded.ifAvailable(ofEmbedded -> ofEmbedded.applyTo(builder));
         };
-        BrokerOptionsBuilder builder = mapper.map(binding.valuesWith(properties), defaults).toBuilder();
+        BrokerOptionsBuilder builder =
+                mapper.map(binding.valuesWith(properties), binding.bound()::isSet, defaults).toBuilder();
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         BrokerOptions options = builder.build();
         new EmptyLogins(binding.bound().binder()).check(options);
         binding.bound().warnOfProcessProperties();
-        return options;
+        return NatsBrokerOptionsMapper.withOpenPortsOnLoopback(options);
     }
 
     @Bean
@@ -85,7 +86,9 @@ public final class NatsBrokerAutoConfiguration {
         TrustMapping.requireInForce(binding.valuesWith(properties), options);
         TemporaryStore store = temporaryStore.getIfAvailable();
         Disk disk = store == null ? Disk.system() : store.diskFor(options);
-        NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, disk, events);
+        // The options may be a bean of the application.
+        NatsBrokerLifecycle lifecycle =
+                new NatsBrokerLifecycle(NatsBrokerOptionsMapper.withOpenPortsOnLoopback(options), disk, events);
         BundleReload.watch(binding.valuesWith(properties), options, sslBundles::getObject, lifecycle);
         return lifecycle;
     }

@@ -3,17 +3,24 @@ package dev.natsbroker.autoconfigure.broker;
 import static dev.natsbroker.autoconfigure.broker.OptionProperties.problem;
 
 import dev.natsbroker.autoconfigure.binding.StrictBinding;
+import dev.natsbroker.broker.auth.OpenPorts;
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.Declarations;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.config.MonitorKeys;
+import dev.natsbroker.broker.config.option.Declaration;
+import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionValues;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +71,10 @@ public final class NatsBrokerOptionsMapper {
                 new PropertySourcesPlaceholdersResolver(environment),
                 strict);
         BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(Binder.get(environment), name))
-                .map(bound.values(), builder -> JetStreamMapping.enableIfConfigured(builder, bound.sources()));
+                .map(
+                        bound.values(),
+                        bound::isSet,
+                        builder -> JetStreamMapping.enableIfConfigured(builder, bound.sources()));
         new EmptyLogins(bound.binder()).check(options);
         TrustMapping.requireInForce(bound.values(), options);
         return options;
@@ -92,12 +102,21 @@ public final class NatsBrokerOptionsMapper {
      */
     @API(status = API.Status.INTERNAL)
     public BrokerOptions map(NatsBrokerProperties properties) {
-        return map(new OptionProperties(properties, Map.of()), builder -> {});
+        return map(new OptionProperties(properties, Map.of()), property -> false, builder -> {});
     }
 
-    /** Builds options from the properties and {@code defaults}, which supplement them. The file takes precedence over both. */
-    BrokerOptions map(OptionProperties properties, Consumer<BrokerOptionsBuilder> defaults) {
+    /**
+     * Builds options from the properties and {@code defaults}, which supplement them. The file takes precedence over both.
+     *
+     * @param isSet tells a property that is set to its default from one that is not set
+     */
+    BrokerOptions map(OptionProperties properties, Predicate<String> isSet, Consumer<BrokerOptionsBuilder> defaults) {
         OptionValues values = properties.declaredValues();
+        for (Option<String> host : Declarations.hosts()) {
+            if (!isSet.test(propertyOf(host)) && host.defaultValue().equals(values.get(host))) {
+                values.unset(host);
+            }
+        }
         SecurityMapping.addTo(values, properties.released());
         JetStreamMapping.addTo(values, properties);
         tls.addTo(values, properties);
@@ -109,6 +128,22 @@ public final class NatsBrokerOptionsMapper {
         BrokerOptions options = file == null ? builder.build() : withFile(file, builder.build());
         requireOneKindOfLogin(options);
         return options;
+    }
+
+    /** Moves the ports that have neither a login nor a configured host to the loopback address. */
+    static BrokerOptions withOpenPortsOnLoopback(BrokerOptions options) {
+        return OpenPorts.onLoopback(
+                options,
+                host -> LOGGER.info(
+                        "A port of the broker asks for no login, so only this machine can reach it. To open it to the network,"
+                                + " set {}.{}=0.0.0.0{}",
+                        NatsBrokerProperties.PREFIX,
+                        propertyOf(host),
+                        host.equals(MonitorKeys.HOST) ? "" : ", or require a login"));
+    }
+
+    private static String propertyOf(Option<?> option) {
+        return Objects.requireNonNull(((Declaration<?>) option).property());
     }
 
     private static BrokerOptions withFile(Path file, BrokerOptions base) {

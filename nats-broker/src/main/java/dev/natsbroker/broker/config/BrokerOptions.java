@@ -107,6 +107,9 @@ public record BrokerOptions(
                 .set(AuthorizationKeys.NO_SYSTEM_ACCOUNT, noSystemAccount)
                 .set(ServerKeys.TLS, tls)
                 .set(ServerKeys.ALLOW_NON_TLS, allowNonTls)
+                // A host that nobody has named differs from 0.0.0.0: inside an application, it may become the loopback
+                // address.
+                .unsetDefaults(Declarations.hosts(), values)
                 .frozen();
     }
 

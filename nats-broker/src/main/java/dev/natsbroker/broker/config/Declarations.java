@@ -68,6 +68,17 @@ public final class Declarations {
                 List.of(ListenerKeys.TLS_FOR_CLIENTS, ListenerKeys.TLS_FOR_SERVERS, ListenerKeys.TLS_FOR_LEAF_NODES));
     }
 
+    /** The addresses to bind to whose default is all interfaces. */
+    public static List<Option<String>> hosts() {
+        return List.of(
+                ServerKeys.HOST,
+                WebSocketKeys.HOST,
+                MqttKeys.HOST,
+                ClusterKeys.HOST,
+                GatewayKeys.HOST,
+                LeafNodeKeys.HOST);
+    }
+
     @SuppressWarnings("unchecked") // by their type
     private static List<Declaration<@Nullable TlsOptions>> ofTypes(List<OptionType<TlsOptions>> types) {
         List<Declaration<@Nullable TlsOptions>> found = new ArrayList<>();

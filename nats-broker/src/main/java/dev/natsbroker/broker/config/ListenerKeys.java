@@ -6,11 +6,11 @@ import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionRange;
 import dev.natsbroker.broker.config.option.OptionType;
+import dev.natsbroker.broker.config.option.OptionValues;
 import dev.natsbroker.broker.config.option.PropertyForm;
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +44,7 @@ final class ListenerKeys {
         Option<Integer> port = block.option(PORT, 0, "port")
                 .range(OptionRange.optionalPort())
                 .doc(meaning + "; 0 to disable it, or -1 for a random one", "off");
-        listen(
-                block,
-                entry -> entry.values()
-                        .set(host, hostOf(entry, ListenOptions.DEFAULT_HOST))
-                        .set(port, portOf(entry, 0)));
+        listen(block, entry -> withHost(entry, host).set(port, portOf(entry, 0)));
         return port;
     }
 
@@ -56,9 +52,15 @@ final class ListenerKeys {
         block.shorthand(setter, "listen").doc("`host:port` or a port, instead of `host` and `port`");
     }
 
-    /** The host of an address, or {@code otherwise} if it names none. */
-    static String hostOf(ConfigEntry address, String otherwise) {
-        return Objects.requireNonNullElse(hostOf(address), otherwise);
+    /** Sets the host of an address among its values, or resets it if the address names none. */
+    static OptionValues withHost(ConfigEntry address, Option<String> host) {
+        String named = hostOf(address);
+        if (named == null) {
+            address.values().reset(host);
+        } else {
+            address.values().set(host, named);
+        }
+        return address.values();
     }
 
     static @Nullable String hostOf(ConfigEntry address) {

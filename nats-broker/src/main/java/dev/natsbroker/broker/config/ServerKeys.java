@@ -59,9 +59,7 @@ public final class ServerKeys {
     static {
         ListenerKeys.listen(
                 TOP,
-                entry -> entry.values()
-                        .set(HOST, ListenerKeys.hostOf(entry, HOST.defaultValue()))
-                        .set(PORT, ListenerKeys.portOf(entry, PORT.defaultValue())));
+                entry -> ListenerKeys.withHost(entry, HOST).set(PORT, ListenerKeys.portOf(entry, PORT.defaultValue())));
         TOP.unsupported("OCSP responses are cached in memory only", "ocsp_cache");
         TOP.unsupported("Go profiles do not exist in a JVM; use its own tools", "prof_port", "prof_block_rate");
     }

@@ -56,10 +56,8 @@ class OptionsInUseTest {
             // About monitoring itself.
             "JetStreamMeterOptions.maxConsumers",
             "JetStreamMeterOptions.maxStreams",
-            "MonitorOptions.host",
             "MonitorOptions.statusPage",
             // Read by the checks of the options, or by a method that answers for several records.
-            "ConsoleOptions.host",
             "ExportOptions.accountTokenPosition",
             "ExportOptions.accounts",
             "WebSocketOptions.noTls");

@@ -192,6 +192,14 @@ public final class Declaration<T extends @Nullable Object> implements Option<T> 
         values.set(this, checked(cast(value)));
     }
 
+    /** Checks the value. One that stays the same is not set again, so that a default does not look chosen. */
+    void checkIn(OptionValues values) {
+        T value = checked(cast(values.get(this)));
+        if (!Objects.equals(value, values.get(this))) {
+            values.set(this, value);
+        }
+    }
+
     @SuppressWarnings("unchecked")
     private T cast(@Nullable Object value) {
         return value == null ? defaultValue : (T) value;

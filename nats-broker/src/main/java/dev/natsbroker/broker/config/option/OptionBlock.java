@@ -253,7 +253,7 @@ public final class OptionBlock {
     }
 
     private OptionValues checked(OptionValues values) {
-        all.forEach(option -> option.assign(values, values.get(option)));
+        all.forEach(option -> option.checkIn(values));
         return values;
     }
 

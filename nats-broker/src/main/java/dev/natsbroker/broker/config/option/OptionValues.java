@@ -2,12 +2,16 @@ package dev.natsbroker.broker.config.option;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The values of options; one that is not set has its default. Not thread-safe, unless {@linkplain #frozen frozen}. */
 public final class OptionValues {
+
+    /** Stands for the default of an option that was reset, which nobody has chosen. */
+    private static final Object RESET = new Object();
 
     private final Map<Option<?>, @Nullable Object> values;
 
@@ -21,7 +25,8 @@ public final class OptionValues {
 
     @SuppressWarnings({"unchecked", "NullAway"}) // set takes only values of the option's type
     public <T extends @Nullable Object> T get(Option<T> option) {
-        return (T) values.getOrDefault(option, option.defaultValue());
+        Object value = values.getOrDefault(option, RESET);
+        return RESET.equals(value) ? option.defaultValue() : (T) value;
     }
 
     /** Whether the option is set, even if to its default. */
@@ -41,11 +46,22 @@ public final class OptionValues {
 
     /** Sets the default, which then overrides what these values are laid over. */
     public void reset(Option<?> option) {
-        values.put(option, option.defaultValue());
+        values.put(option, RESET);
     }
 
     public void unset(Option<?> option) {
         values.remove(option);
+    }
+
+    /** Unsets those of the options that have their default here, unless {@code given} has chosen it. */
+    public OptionValues unsetDefaults(List<? extends Option<?>> options, OptionValues given) {
+        for (Option<?> option : options) {
+            boolean isChosen = !RESET.equals(given.values.getOrDefault(option, RESET));
+            if (!isChosen && Objects.equals(get(option), option.defaultValue())) {
+                unset(option);
+            }
+        }
+        return this;
     }
 
     /** An immutable copy. */
@@ -57,8 +73,8 @@ public final class OptionValues {
     private Map<Option<?>, @Nullable Object> changed() {
         Map<Option<?>, @Nullable Object> changed = new HashMap<>(values);
         changed.entrySet()
-                .removeIf(
-                        entry -> Objects.equals(entry.getValue(), entry.getKey().defaultValue()));
+                .removeIf(entry ->
+                        Objects.equals(get(entry.getKey()), entry.getKey().defaultValue()));
         return changed;
     }
 
