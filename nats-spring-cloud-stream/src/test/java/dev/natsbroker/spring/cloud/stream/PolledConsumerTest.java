@@ -22,6 +22,7 @@ import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -37,6 +38,7 @@ import org.springframework.cloud.stream.binder.RequeueCurrentMessageException;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.integration.StaticMessageHeaderAccessor;
 import org.springframework.integration.acks.AcknowledgmentCallback;
+import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHandler;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 import org.springframework.messaging.converter.MessageConversionException;
@@ -288,8 +290,7 @@ class PolledConsumerTest {
                     throw new IllegalStateException("never");
                 }))
                 .hasRootCauseMessage("never");
-        source.poll(message ->
-                StaticMessageHeaderAccessor.getAcknowledgmentCallback(message).noAutoAck());
+        source.poll(message -> callbackOf(message).noAutoAck());
 
         assertThat(streams.getConsumerInfo(name, name + "-group").getNumAckPending())
                 .isEqualTo(2);
@@ -307,8 +308,7 @@ class PolledConsumerTest {
 
         for (AcknowledgmentCallback.Status status :
                 List.of(AcknowledgmentCallback.Status.REJECT, AcknowledgmentCallback.Status.REQUEUE)) {
-            source.poll(message -> StaticMessageHeaderAccessor.getAcknowledgmentCallback(message)
-                    .acknowledge(status));
+            source.poll(message -> callbackOf(message).acknowledge(status));
         }
 
         await().until(() -> streams.getConsumerInfo("limited", "limited-group")
@@ -319,5 +319,9 @@ class PolledConsumerTest {
         assertThat(streams.getStreamInfo(letters).getStreamState().getMsgCount())
                 .isOne();
         assertThat(streams.getMessage(letters, 1).getData()).asString().isEqualTo("exhausted");
+    }
+
+    private static AcknowledgmentCallback callbackOf(Message<?> message) {
+        return Objects.requireNonNull(StaticMessageHeaderAccessor.getAcknowledgmentCallback(message));
     }
 }

@@ -25,7 +25,11 @@ public final class BindingProblems {
 
     /** Sets what counts the messages of a binding that stay unacknowledged after their attempts; null when the binding stops. */
     public void countFailedBy(String binding, @Nullable LongSupplier count) {
-        failed.compute(binding, (name, before) -> count);
+        if (count == null) {
+            failed.remove(binding);
+        } else {
+            failed.put(binding, count);
+        }
     }
 
     /** Those counts by binding name, where there are such messages. */

@@ -62,6 +62,10 @@ public final class FailedMessages {
             int letters,
             @Nullable Long keptUntil) {
         private static final Failed NEVER = new Failed(0, null, 0, null);
+
+        boolean isKept(NatsClock clock) {
+            return keptUntil != null && !clock.hasPassed(keptUntil);
+        }
     }
 
     /** Records a handler failure; returns the number of failures so far. */
@@ -98,9 +102,8 @@ public final class FailedMessages {
         lock.lock();
         try {
             return messages.entrySet().stream()
-                    .filter(each -> streams.test(each.getKey().stream))
-                    .map(each -> each.getValue().keptUntil)
-                    .filter(until -> until != null && !clock.hasPassed(until))
+                    .filter(each -> streams.test(each.getKey().stream)
+                            && each.getValue().isKept(clock))
                     .count();
         } finally {
             lock.unlock();
