@@ -92,6 +92,7 @@ final class ServerProcess {
         }
         allowNamelessCertificates(options);
         NatsBroker started = NatsBroker.builder()
+                .standalone()
                 .options(options)
                 .log(log)
                 .reloadOnRequest(this::reloadOnRequest)

@@ -2,7 +2,6 @@ package dev.natsbroker.test;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.NatsBrokerBuilder;
-import dev.natsbroker.broker.auth.OpenPorts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.UnsyncedDisk;
@@ -55,7 +54,7 @@ final class TestServer implements AutoCloseable {
 
     /** Starts a server, resolving the {@link EmbeddedSettings#MEMORY} and {@link EmbeddedSettings#FOLDER} markers for the store directory. */
     static TestServer start(BrokerOptions options, FaultPoints faultPoints, @Nullable ManualClock clock) {
-        return new TestServer(OpenPorts.onLoopback(options, host -> {}), faultPoints, clock);
+        return new TestServer(options, faultPoints, clock);
     }
 
     private NatsBroker run(BrokerOptions options) {

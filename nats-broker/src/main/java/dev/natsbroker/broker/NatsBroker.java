@@ -10,6 +10,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class NatsBroker implements AutoCloseable {
     private final BrokerRuntime runtime;
     private final BrokerView view;
+    private final UnaryOperator<BrokerOptions> withHosts;
 
-    NatsBroker(BrokerRuntime runtime) {
+    NatsBroker(BrokerRuntime runtime, UnaryOperator<BrokerOptions> withHosts) {
+        this.withHosts = withHosts;
         this.runtime = runtime;
         this.view = runtime.view();
     }
@@ -157,7 +160,7 @@ public final class NatsBroker implements AutoCloseable {
      *     the broker has a finding until a reload succeeds
      */
     public void reload(BrokerOptions newOptions) {
-        runtime.reload(() -> newOptions);
+        reloadFrom(() -> newOptions);
     }
 
     /**
@@ -167,7 +170,7 @@ public final class NatsBroker implements AutoCloseable {
      */
     @API(status = API.Status.INTERNAL)
     public void reloadFrom(Supplier<BrokerOptions> source) {
-        runtime.reload(source);
+        runtime.reload(() -> withHosts.apply(source.get()));
     }
 
     /**

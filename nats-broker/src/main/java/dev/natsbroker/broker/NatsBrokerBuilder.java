@@ -1,5 +1,6 @@
 package dev.natsbroker.broker;
 
+import dev.natsbroker.broker.auth.OpenPorts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.disk.Disk;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +37,11 @@ public final class NatsBrokerBuilder {
     private @Nullable Duration electionTimeout;
     private @Nullable Runnable reload;
     private @Nullable Function<ConfigFiles, BrokerOptions> reader;
+    private boolean isStandalone;
 
     NatsBrokerBuilder() {}
 
-    /** The options; the defaults listen on port 4222 of all addresses. */
+    /** The options; the defaults listen on port 4222. A port with neither a login nor a configured host listens on the loopback address. */
     public NatsBrokerBuilder options(BrokerOptions newOptions) {
         this.options = newOptions;
         return this;
@@ -107,6 +110,17 @@ public final class NatsBrokerBuilder {
     }
 
     /**
+     * Gives the ports nats-server's default hosts, which are all interfaces even without a login.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public NatsBrokerBuilder standalone() {
+        this.isStandalone = true;
+        return this;
+    }
+
+    /**
      * Intercepts client connections, for tests; none by default.
      *
      * @hidden
@@ -148,9 +162,16 @@ public final class NatsBrokerBuilder {
      */
     public NatsBroker start() {
         try {
-            BrokerRuntime runtime = new BrokerRuntime(options, environment(), reader);
+            Environment environment = environment();
+            BrokerOptions given = options;
+            BrokerOptions started = isStandalone
+                    ? given
+                    : OpenPorts.onLoopback(given, host -> environment.log().info(OpenPorts.advice(host)));
+            BrokerRuntime runtime = new BrokerRuntime(started, environment, reader);
             runtime.start(reload);
-            return new NatsBroker(runtime);
+            return new NatsBroker(
+                    runtime,
+                    isStandalone ? UnaryOperator.identity() : next -> OpenPorts.forReload(next, given, started));
         } catch (IllegalArgumentException | BindFailedException | IOException e) {
             throw new BrokerStartException(String.valueOf(e.getMessage()), e);
         }

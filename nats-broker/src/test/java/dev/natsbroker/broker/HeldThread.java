@@ -41,7 +41,7 @@ public final class HeldThread extends Machine {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new NatsBroker(runtime);
+        return new NatsBroker(runtime, next -> next);
     }
 
     public void allow(int tasks) {

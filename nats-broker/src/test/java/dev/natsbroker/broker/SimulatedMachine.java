@@ -40,7 +40,7 @@ public final class SimulatedMachine extends Machine {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new NatsBroker(runtime);
+        return new NatsBroker(runtime, next -> next);
     }
 
     /** Stops it on its control lane: anybody else would block the only thread while waiting for that lane. */

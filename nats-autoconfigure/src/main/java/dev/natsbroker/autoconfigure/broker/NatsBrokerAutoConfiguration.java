@@ -71,7 +71,7 @@ public final class NatsBrokerAutoConfiguration {
         BrokerOptions options = builder.build();
         new EmptyLogins(binding.bound().binder()).check(options);
         binding.bound().warnOfProcessProperties();
-        return NatsBrokerOptionsMapper.withOpenPortsOnLoopback(options);
+        return options;
     }
 
     @Bean
@@ -86,9 +86,7 @@ public final class NatsBrokerAutoConfiguration {
         TrustMapping.requireInForce(binding.valuesWith(properties), options);
         TemporaryStore store = temporaryStore.getIfAvailable();
         Disk disk = store == null ? Disk.system() : store.diskFor(options);
-        // The options may be a bean of the application.
-        NatsBrokerLifecycle lifecycle =
-                new NatsBrokerLifecycle(NatsBrokerOptionsMapper.withOpenPortsOnLoopback(options), disk, events);
+        NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, disk, events);
         BundleReload.watch(binding.valuesWith(properties), options, sslBundles::getObject, lifecycle);
         return lifecycle;
     }

@@ -3,7 +3,6 @@ package dev.natsbroker.autoconfigure.broker;
 import static dev.natsbroker.autoconfigure.broker.OptionProperties.problem;
 
 import dev.natsbroker.autoconfigure.binding.StrictBinding;
-import dev.natsbroker.broker.auth.OpenPorts;
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
@@ -11,7 +10,6 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.Declarations;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.MappingCheck;
-import dev.natsbroker.broker.config.MonitorKeys;
 import dev.natsbroker.broker.config.option.Declaration;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionValues;
@@ -128,18 +126,6 @@ public final class NatsBrokerOptionsMapper {
         BrokerOptions options = file == null ? builder.build() : withFile(file, builder.build());
         requireOneKindOfLogin(options);
         return options;
-    }
-
-    /** Moves the ports that have neither a login nor a configured host to the loopback address. */
-    static BrokerOptions withOpenPortsOnLoopback(BrokerOptions options) {
-        return OpenPorts.onLoopback(
-                options,
-                host -> LOGGER.info(
-                        "A port of the broker asks for no login, so only this machine can reach it. To open it to the network,"
-                                + " set {}.{}=0.0.0.0{}",
-                        NatsBrokerProperties.PREFIX,
-                        propertyOf(host),
-                        host.equals(MonitorKeys.HOST) ? "" : ", or require a login"));
     }
 
     private static String propertyOf(Option<?> option) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.natsbroker.broker.auth.OpenPorts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
@@ -36,7 +37,7 @@ import org.springframework.mock.env.MockEnvironment;
 @ExtendWith(OutputCaptureExtension.class)
 class LoopbackPortsTest {
     private static final String LOOPBACK = "127.0.0.1";
-    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
+    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger("dev.natsbroker.broker");
 
     @TempDir
     private Path folder;
@@ -67,7 +68,8 @@ class LoopbackPortsTest {
                     new LazyInitializationBeanFactoryPostProcessor().postProcessBeanFactory(beans);
                     ((BeanDefinitionRegistry) beans).removeBeanDefinition("natsBrokerLifecycle");
                 }))
-                .run(context -> assertThat(reachable(context.getBean(BrokerOptions.class)))
+                .run(context -> assertThat(
+                                reachable(OpenPorts.onLoopback(context.getBean(BrokerOptions.class), host -> {})))
                         .isEqualTo(ports));
     }
 

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ClusterKeys;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.ConsoleKeys;
+import dev.natsbroker.broker.config.Declarations;
 import dev.natsbroker.broker.config.GatewayKeys;
 import dev.natsbroker.broker.config.LeafNodeKeys;
 import dev.natsbroker.broker.config.ListenOptions;
@@ -13,6 +14,7 @@ import dev.natsbroker.broker.config.MqttKeys;
 import dev.natsbroker.broker.config.ServerKeys;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WebSocketKeys;
+import dev.natsbroker.broker.config.option.Declaration;
 import dev.natsbroker.broker.config.option.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,44 @@ public final class OpenPorts {
         }
         ports.hosts.forEach(report);
         return ports.hosts.isEmpty() ? options : ports.confined.build();
+    }
+
+    /**
+     * The options for a reload, which cannot move a port: a host that they do not name stays as it is, even if its port has got a login.
+     *
+     * @param given the options before {@link #onLoopback}, at the start
+     * @param started its result
+     * @throws IllegalArgumentException if a port on the network would lose its login
+     */
+    public static BrokerOptions forReload(BrokerOptions next, BrokerOptions given, BrokerOptions started) {
+        BrokerOptionsBuilder kept = next.toBuilder();
+        for (Option<String> host : Declarations.hosts()) {
+            if (!next.values().has(host)
+                    && !given.values().has(host)
+                    && started.values().has(host)) {
+                kept.set(host, LOOPBACK);
+            }
+        }
+        if (next.monitor().host() == null && given.monitor().host() == null) {
+            kept.set(MonitorKeys.HOST, started.monitor().host());
+        }
+        if (next.console().host() == null && given.console().host() == null) {
+            kept.set(ConsoleKeys.HOST, started.console().host());
+        }
+        return onLoopback(kept.build(), host -> {
+            throw new IllegalArgumentException("The reload would leave a port on the network without a login. Keep the"
+                    + " login, or to allow that, " + remedy(host));
+        });
+    }
+
+    /** Says how to open the port of a host option that {@link #onLoopback} has reported. */
+    public static String advice(Option<?> host) {
+        return "A port of the broker asks for no login, so only this machine can reach it. To open it to the network, "
+                + remedy(host) + (host.equals(MonitorKeys.HOST) ? "" : ", or require a login");
+    }
+
+    private static String remedy(Option<?> host) {
+        return "set nats.broker." + ((Declaration<?>) host).property() + "=0.0.0.0 or that host in the options";
     }
 
     private void confineClientPorts() {

@@ -322,6 +322,7 @@ final class PackageTable {
         row("server", ALLOWED.keySet().toArray(String[]::new));
         row(
                 "",
+                "auth",
                 "server",
                 "server.service",
                 "config",
