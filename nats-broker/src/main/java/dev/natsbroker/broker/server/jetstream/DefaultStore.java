@@ -94,8 +94,10 @@ final class DefaultStore implements AutoCloseable {
                 (directory, owner) -> isNamed && Objects.equals(owner.name(), self.name()),
                 (directory, owner) -> owner.address().equals(self.address()),
                 // The store of a cluster's member suits no other server, and no other store suits a member.
-                (directory, owner) ->
-                        owner.mayBeNamedLike(self) && !options.hasJetStreamCluster() && !isOfMember(directory));
+                (directory, owner) -> !isNamed
+                        && owner.mayBeNamedLike(self)
+                        && !options.hasJetStreamCluster()
+                        && !isOfMember(directory));
     }
 
     private static boolean isOfMember(Path directory) throws IOException {

@@ -96,7 +96,8 @@ class DefaultStoreTest {
         Path ofSingle = recorded("nats-3", "h:2");
 
         assertThat(start(member("new", 3))).isEqualTo(folder.resolve("nats-2"));
-        assertThat(start(named("single", 4))).isEqualTo(ofSingle);
+        assertThat(start(named("other", 5))).isNotEqualTo(ofSingle);
+        assertThat(start(at(4))).isEqualTo(ofSingle);
         assertThat(start(member("old", 1))).isEqualTo(ofMember);
     }
 
