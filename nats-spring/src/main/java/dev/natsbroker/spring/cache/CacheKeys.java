@@ -6,10 +6,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Date;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
@@ -32,34 +36,55 @@ final class CacheKeys {
 
     private static final Pattern AMBIGUOUS_PART = Pattern.compile("[,=\\[\\]{}()]|^(null)?$");
     private static final Pattern LOOKS_LIKE_PARTS = Pattern.compile("^(SimpleKey )?\\[");
+    private static final Set<String> KOTLIN_TUPLES = Set.of("kotlin.Pair", "kotlin.Triple");
 
     private CacheKeys() {}
 
     static String encode(Object key) {
         String text = textOf(key);
-        Collection<?> parts = partsOf(key);
-        StringBuilder structure = new StringBuilder();
-        boolean isAmbiguous = parts == null ? LOOKS_LIKE_PARTS.matcher(text).find() : describe(parts, structure);
-        return isAmbiguous ? "=parts=" + KeyTokens.hash(structure + ":" + text) : KeyTokens.encode(text);
+        Structure structure = new Structure();
+        boolean isAmbiguous = partsOf(key) == null && !isDate(key)
+                ? LOOKS_LIKE_PARTS.matcher(text).find()
+                : structure.add(key);
+        return isAmbiguous ? "=parts=" + KeyTokens.hash(structure.text + ":" + text) : KeyTokens.encode(text);
     }
 
-    /** Appends the nesting and the lengths of the parts, and returns whether their joined text could also be that of other parts. */
-    private static boolean describe(Collection<?> parts, StringBuilder structure) {
-        boolean isAmbiguous = false;
-        structure.append('[');
-        for (Object part : parts) {
-            Collection<?> inner = part == null ? null : partsOf(part);
-            if (inner != null) {
-                isAmbiguous |= describe(inner, structure);
-            } else if (part != null) {
-                String text = textOf(part);
-                structure.append(text.length());
-                isAmbiguous |= AMBIGUOUS_PART.matcher(text).find();
+    /** Its text has no milliseconds. */
+    private static boolean isDate(Object key) {
+        return key.getClass().equals(Date.class);
+    }
+
+    /** The nesting and the lengths of a key's parts. */
+    private static final class Structure {
+        private final StringBuilder text = new StringBuilder();
+        private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
+
+        /** Returns whether the text of the part could also be that of others. */
+        boolean add(Object part) {
+            if (isDate(part)) {
+                long millis = ((Date) part).getTime() % 1000;
+                text.append(millis);
+                return millis != 0;
             }
-            structure.append(',');
+            Collection<?> inner = partsOf(part);
+            if (inner == null) {
+                String own = part.toString();
+                text.append(own.length());
+                return AMBIGUOUS_PART.matcher(own).find();
+            }
+            if (!enclosing.add(part)) {
+                return false;
+            }
+            boolean isAmbiguous = false;
+            text.append('[');
+            for (Object each : inner) {
+                isAmbiguous |= each != null && add(each);
+                text.append(',');
+            }
+            text.append(']');
+            enclosing.remove(part);
+            return isAmbiguous;
         }
-        structure.append(']');
-        return isAmbiguous;
     }
 
     /** Null for a single value. */
@@ -82,19 +107,19 @@ final class CacheKeys {
         if (key instanceof Optional<?> optional) {
             return optional.stream().toList();
         }
-        return hasGeneratedText(key) ? componentsOf(key) : null;
+        List<Field> components = componentsOf(key.getClass());
+        return !components.isEmpty() && showsAll(key, components)
+                ? components.stream()
+                        .<@Nullable Object>map(field -> read(field, key))
+                        .toList()
+                : null;
     }
 
-    /** A record or a data class with a text of its own has chosen what identifies it. */
-    private static boolean hasGeneratedText(Object key) {
-        Class<?> type = key.getClass();
-        return (type.isRecord() || KotlinDetector.isKotlinType(type))
-                && textOf(key).startsWith(type.getSimpleName() + (type.isRecord() ? '[' : '('));
-    }
-
-    /** A data class can have more properties than its text shows; they follow its components. */
-    private static List<?> componentsOf(Object key) {
-        Class<?> type = key.getClass();
+    /** Those of a record or of a Kotlin data class, whose other properties follow its components. */
+    private static List<Field> componentsOf(Class<?> type) {
+        if (!type.isRecord() && !KotlinDetector.isKotlinType(type)) {
+            return List.of();
+        }
         long count = type.isRecord()
                 ? type.getRecordComponents().length
                 : Arrays.stream(type.getDeclaredMethods())
@@ -103,8 +128,15 @@ final class CacheKeys {
         return Arrays.stream(type.getDeclaredFields())
                 .filter(field -> !Modifier.isStatic(field.getModifiers()))
                 .limit(count)
-                .<@Nullable Object>map(field -> read(field, key))
                 .toList();
+    }
+
+    /** A class whose text leaves out a component has chosen what identifies it. */
+    private static boolean showsAll(Object key, List<Field> components) {
+        String text = key.toString();
+        return KOTLIN_TUPLES.contains(key.getClass().getName())
+                || (text.startsWith(key.getClass().getSimpleName())
+                        && components.stream().allMatch(field -> text.contains(field.getName() + "=")));
     }
 
     private static @Nullable Object read(Field field, Object owner) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,8 @@ class CacheKeysTest {
                 arguments(new Object[] {"a, b"}, new Object[] {"a", "b"}),
                 arguments(List.of("a, b"), List.of("a", "b")),
                 arguments(List.of(""), List.of()),
+                arguments(new Date(1000), new Date(1500)),
+                arguments(new kotlin.Pair<>("a, b", "c"), new kotlin.Pair<>("a", "b, c")),
                 arguments(List.of("a"), "[a]"),
                 arguments(Map.of("a=b", "c"), Map.of("a", "b=c")),
                 arguments(Optional.of(List.of("a, b")), Optional.of(List.of("a", "b"))),
@@ -70,6 +73,35 @@ class CacheKeysTest {
         assertThat(CacheKeys.encode(new Address("a", "b"))).isEqualTo("Address=5Bstreet=3Da=2C=20town=3Db=5D");
     }
 
+    record Login(String user, Object secret) {
+        @Override
+        public String toString() {
+            return "Login[user=" + user + "]";
+        }
+    }
+
+    @Test
+    void shouldIgnoreAComponentThatTheTextLeavesOut() {
+        assertThat(CacheKeys.encode(new Login("u", "a=b"))).isEqualTo(CacheKeys.encode(new Login("u", new Object())));
+    }
+
+    /** Such as Spring Data's {@code Pageable.unpaged()}, to which an application cannot add one. */
+    @Test
+    void shouldTakeAnArgumentWithoutTextBesideOthers() {
+        Object unpaged = new Object();
+
+        assertThat(CacheKeys.encode(new SimpleKey("a", unpaged)))
+                .isEqualTo(CacheKeys.encode(new SimpleKey("a", unpaged)));
+    }
+
+    @Test
+    void shouldTakeAKeyThatContainsItself() {
+        List<Object> list = new ArrayList<>();
+        list.add(list);
+
+        assertThat(CacheKeys.encode(list)).contains("this");
+    }
+
     @Test
     void shouldHashLongKeys() {
         assertThat(CacheKeys.encode("x".repeat(200))).hasSize(200);
@@ -82,7 +114,5 @@ class CacheKeysTest {
     @Test
     void shouldRefuseKeysWithoutText() {
         assertThatThrownBy(() -> CacheKeys.encode(new Object())).hasMessageContaining("toString()");
-        assertThatThrownBy(() -> CacheKeys.encode(new SimpleKey("a", new Object())))
-                .hasMessageContaining("toString()");
     }
 }
