@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a handler until each message of one batch has succeeded or failed. Without a rollback that is one call. After a rollback the handler
  * gets the messages again that it has not named as failed; if it has named none, it gets each half, down to the single messages that fail.
+ * It also gets the halves of a batch with a message that is kept after its attempts, or the others would fail with that one for ever.
  *
  * <p>Owned by the worker's thread.
  */
@@ -110,11 +111,16 @@ final class BatchRun {
                 failedInPart(part, e, countHandled(e, some, transactions));
             }
         } catch (Throwable e) { // including errors: the parts that have committed must be acknowledged
-            failedAsWhole(part, e, transactions.hasRolledBack());
+            failedAsWhole(part, e, transactions.hasRolledBack() || hasKeptMessage(some));
         }
         if (some.deliveries().get(0).isInterrupted()) {
             failRest(new InterruptedException("The listener is stopping"));
         }
+    }
+
+    private static boolean hasKeptMessage(ListenerDelivery.Batch some) {
+        return some.deliveries().stream()
+                .anyMatch(delivery -> delivery.consumer().failures().wasKept(delivery));
     }
 
     private int countHandled(
@@ -178,11 +184,11 @@ final class BatchRun {
                 .toList());
     }
 
-    private void failedAsWhole(List<Integer> part, Throwable failure, boolean isRolledBack) {
+    private void failedAsWhole(List<Integer> part, Throwable failure, boolean mayDivide) {
         if (TerminalFailures.contains(UNRELATED_TO_MESSAGES, failure) || DatabaseFailures.isOutage(failure)) {
             fail(part, failure);
             failRest(failure);
-        } else if (!isRolledBack || part.size() == 1) {
+        } else if (!mayDivide || part.size() == 1) {
             fail(part, failure);
             failedAlone++;
         } else if (hasSucceeded || failedAlone < SUSPICIOUS_FAILURES || DatabaseFailures.isBadData(failure)) {

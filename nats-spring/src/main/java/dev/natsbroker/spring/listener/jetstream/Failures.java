@@ -93,6 +93,10 @@ final class Failures {
         return messages.countKept(stream::equals, clock);
     }
 
+    boolean wasKept(Delivery delivery) {
+        return messages.wasKept(delivery.message());
+    }
+
     /** Called with each look at the consumer, to notice when kept messages stop it. */
     void follow(ConsumerInfo info) {
         long limit = MessageKeyOrder.maxAckPendingOf(info.getConsumerConfiguration());

@@ -95,6 +95,19 @@ class KeptMessagesTest {
     }
 
     @Test
+    void shouldLetTheOthersOfABatchPass() throws Exception {
+        fixture.createStream().publish("a", "bad");
+        fixture.publish("a", "good");
+
+        fixture.startBatch(
+                fixture.consumerSettings(),
+                settings().batchSize(2).batchWait(Duration.ofMillis(200)),
+                (messages, ack) -> messages.forEach(each -> handle(each, ack)));
+
+        await().until(() -> done.contains("good"));
+    }
+
+    @Test
     void shouldRetryAtTheLongestDelay() {
         assertThat(RetrySettings.DEFAULT.delayWithoutDeadLetters(new IllegalStateException()))
                 .isEqualTo(Duration.ofMinutes(1));

@@ -97,6 +97,15 @@ public final class FailedMessages {
         }
     }
 
+    public boolean wasKept(Message message) {
+        lock.lock();
+        try {
+            return messages.getOrDefault(Id.of(message), Failed.NEVER).keptUntil != null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** The number of messages that were {@linkplain #keep kept} lately, in the streams that match. */
     public long countKept(Predicate<String> streams, NatsClock clock) {
         lock.lock();
