@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,11 +89,16 @@ class WithoutRaftModuleTest {
         }
 
         private static long store(URI server) throws IOException, JetStreamApiException, InterruptedException {
-            Connection client = Nats.connect(server.toString());
+            Connection client = Nats.connect(Options.builder()
+                    .server(server.toString())
+                    .connectionTimeout(Await.LIMIT)
+                    .build());
+            JetStreamOptions patient =
+                    JetStreamOptions.builder().requestTimeout(Await.LIMIT).build();
             try {
-                client.jetStreamManagement()
+                client.jetStreamManagement(patient)
                         .addStream(StreamConfiguration.builder().name("s").build());
-                return client.jetStream().publish("s", new byte[1]).getSeqno();
+                return client.jetStream(patient).publish("s", new byte[1]).getSeqno();
             } finally {
                 client.close();
             }
