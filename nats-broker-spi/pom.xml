@@ -42,6 +42,8 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
+            <!-- Where the internal types are that the documented ones use; the plugin's legacy mode names no source path. -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
             <sourceFileIncludes>
               <sourceFileInclude>dev/natsbroker/broker/disk/Disk.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/disk/DiskFile.java</sourceFileInclude>
