@@ -39,6 +39,7 @@ class ClusteredPartitionRoutingTest {
             ClusterClient admin = cluster.connect("S1");
             PartitionedOrders orders = new PartitionedOrders(admin, 3, "customer", 0);
             Subscription subscriber = admin.connection().subscribe("orders.*.paid");
+            subscriber.setPendingLimits(-1, -1); // nobody reads it, and a fast machine exceeds the default
             admin.connection().flush(Await.LIMIT);
             List<ClusterClient> clients =
                     cluster.names().stream().map(cluster::connect).toList();
