@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The candidate user names in a client certificate, in the order in which nats-server tries them: email addresses, DNS names and URIs of the
- * subject alternative names; the subject as a distinguished name; then two string forms of the subject, the first only if it has domain
- * components.
+ * subject alternative names; the subject as a distinguished name; then the string forms of the subject, with its domain components and
+ * without them.
  */
 public final class CertificateNames {
     /** The supported attributes; a subject with any other attribute is not looked up as a distinguished name. */
@@ -31,9 +31,13 @@ public final class CertificateNames {
             "2.5.4.11", "OU",
             "2.5.4.17", "POSTALCODE",
             "0.9.2342.19200300.100.1.25", "DC");
-    /** The order of attributes in the text form of nats-server, whatever their order in the certificate. */
-    private static final List<String> TEXT_ORDER =
-            List.of("SERIALNUMBER", "CN", "POSTALCODE", "STREET", "ST", "L", "OU", "O", "C");
+    /**
+     * The orders of attributes in a string form, whatever their order in the certificate. The second is that of nats-server. Users can be named in
+     * the first too, which has to win so that an upgrade gives no certificate another user.
+     */
+    private static final List<List<String>> TEXT_ORDERS = List.of(
+            List.of("SERIALNUMBER", "CN", "POSTALCODE", "STREET", "ST", "L", "OU", "O", "C"),
+            List.of("SERIALNUMBER", "CN", "OU", "O", "POSTALCODE", "STREET", "L", "ST", "C"));
 
     private static final int EMAIL = 1;
     private static final int DNS = 2;
@@ -52,12 +56,14 @@ public final class CertificateNames {
                 DistinguishedName.parse(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253, KEYWORDS));
         subject = full == null || !full.hasOnly(KEYWORDS.values()) ? null : full;
         if (full != null) {
-            String text = text(full);
             String components = domainComponents(full);
-            if (!components.isEmpty()) {
-                subjectTexts.add(text + "," + components);
+            for (List<String> order : TEXT_ORDERS) {
+                String text = text(full, order);
+                if (!components.isEmpty()) {
+                    subjectTexts.add(text + "," + components);
+                }
+                subjectTexts.add(text);
             }
-            subjectTexts.add(text);
         }
     }
 
@@ -123,9 +129,9 @@ public final class CertificateNames {
         return found;
     }
 
-    private static String text(DistinguishedName name) {
+    private static String text(DistinguishedName name, List<String> order) {
         List<String> parts = new ArrayList<>();
-        for (String keyword : TEXT_ORDER) {
+        for (String keyword : order) {
             List<String> values = name.values(keyword);
             boolean single = keyword.equals("CN") || keyword.equals("SERIALNUMBER");
             // for single-valued attributes the last one in the certificate wins, which RFC 2253 writes first

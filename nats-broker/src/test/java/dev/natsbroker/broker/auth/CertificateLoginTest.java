@@ -41,7 +41,9 @@ class CertificateLoginTest {
                 "domain-components | CN=carol,O=Org",
                 "multi-value       | CN=dora,OU=Unit,O=Org",
                 "multi-value       | OU=Unit+CN=dora,O=Org",
-                "email-attribute   | CN=erik,O=Org"
+                "email-attribute   | CN=erik,O=Org",
+                "every-attribute   | SERIALNUMBER=7,CN=fay,OU=Unit,O=Org,POSTALCODE=69001,STREET=Quay,L=Lyon,ST=Rhone,C=FR",
+                "every-attribute   | SERIALNUMBER=7,CN=fay,OU=Unit,O=Org,POSTALCODE=69001,STREET=Quay,L=Lyon,ST=Rhone,C=FR,DC=org,DC=example"
             })
     void shouldFindUserOfCertificate(String certificate, String user) throws Exception {
         assertThat(login(certificate, null, UserOptions.of("other", null), UserOptions.of(user, null)))
@@ -74,6 +76,20 @@ class CertificateLoginTest {
             UserOptions.of("second@example.com", null)
         };
         assertThat(login("alternative-names", null, users)).isEqualTo("second@example.com");
+    }
+
+    @Test
+    void shouldKeepTheUserWhoseNameHasThePlaceBeforeTheOrganization() throws Exception {
+        String placeFirst = "SERIALNUMBER=7,CN=fay,POSTALCODE=69001,STREET=Quay,ST=Rhone,L=Lyon,OU=Unit,O=Org,C=FR";
+        String ofGo = "SERIALNUMBER=7,CN=fay,OU=Unit,O=Org,POSTALCODE=69001,STREET=Quay,L=Lyon,ST=Rhone,C=FR";
+
+        assertThat(login(
+                        "every-attribute",
+                        null,
+                        UserOptions.of(ofGo + ",DC=org,DC=example", null),
+                        UserOptions.of(ofGo, null),
+                        UserOptions.of(placeFirst, null)))
+                .isEqualTo(placeFirst);
     }
 
     @Test
