@@ -460,7 +460,7 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
         maxPayload = login.maxPayload(settings.maxPayload());
         subscriptions.permissionsChanged();
         int max = login.maxSubscriptions();
-        if (login.signed() != null && max >= 0 && subscriptions.count() > max && !connection.isClosing()) {
+        if (max >= 0 && subscriptions.count() > max && !connection.isClosing()) {
             connection.fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
         }
     }

@@ -348,7 +348,7 @@ public final class Clients {
         return stalledClients.get();
     }
 
-    /** Closes the newest clients after a connection limit was lowered: the server's limit, or an account's limit in operator mode. */
+    /** Closes the newest clients after a connection limit was lowered: the server's limit, or an account's. */
     private void turnAwayExcess() {
         int serverMax = Math.max(0, settings().maxConnections());
         if (openCount() > serverMax) {
@@ -362,7 +362,7 @@ public final class Clients {
         if (max >= 0 && account.connections() > max) {
             closeBeyond(
                     max,
-                    candidates.stream().filter(client -> isSignedUserOf(account, client.snapshot(false))),
+                    candidates.stream().filter(client -> client.account().equals(account.name())),
                     ProtocolError.MAX_ACCOUNT_CONNECTIONS);
         }
     }
@@ -371,10 +371,6 @@ public final class Clients {
         counted.sorted(Comparator.comparingLong(ClientConnection::id))
                 .skip(max)
                 .forEach(client -> client.loop().run(() -> turnAway(client, error)));
-    }
-
-    private static boolean isSignedUserOf(Account account, ClientSnapshot client) {
-        return client.signed() != null && client.account().equals(account.name());
     }
 
     private static void turnAway(ClientConnection client, ProtocolError error) {

@@ -24,6 +24,36 @@ class ReloadedLoginsTest {
     }
 
     @Test
+    void shouldCloseThoseBeyondALowerLimitOfTheirAccount() {
+        String conf = """
+                accounts {
+                  A { users: [{ user: a, password: p }], limits { max_connections: %d } }
+                  B { users: [{ user: b, password: p }], limits { max_subscriptions: %d } }
+                }""";
+        try (TestServer server = TestServer.start(conf.formatted(9, 9));
+                RawClient oldest = logIn(server, "a");
+                RawClient newest = logIn(server, "a");
+                RawClient modest = logIn(server, "b").send("SUB x 1\r\n").expectSilenceUntilPong();
+                RawClient greedy =
+                        logIn(server, "b").send("SUB x 1\r\nSUB y 2\r\n").expectSilenceUntilPong()) {
+            server.reload(conf.formatted(1, 1));
+
+            greedy.expect("-ERR 'maximum subscriptions exceeded'\r\n").expectClosed();
+            modest.expectSilenceUntilPong();
+            assumeFalse(TestServer.isReference(), "nats-server closes any of them");
+            newest.expect("-ERR 'maximum account active connections exceeded'\r\n")
+                    .expectClosed();
+            oldest.expectSilenceUntilPong();
+        }
+    }
+
+    private static RawClient logIn(TestServer server, String user) {
+        return server.connect("\"user\":\"" + user + "\"", "\"pass\":\"p\"")
+                .answeringPings()
+                .expectSilenceUntilPong();
+    }
+
+    @Test
     @Tag("full")
     void shouldCloseThoseWhoseCertificateIsNoLongerPinned() throws IOException {
         String pinned = Files.readString(TlsFiles.path("client-key.sha256")).strip();
