@@ -154,6 +154,24 @@ class ServiceImportsTest {
     }
 
     @Test
+    void shouldHaveNoResponderForTheRestOfTheApiInAnAccountThatImportsItsInfo(@TempDir Path store) {
+        String conf = """
+                jetstream { store_dir: '%s' }
+                accounts {
+                  OWNER { jetstream: enabled, users: [{ user: owner, password: p }], exports: [{ service: "$JS.API.>" }] }
+                  WORK { users: [{ user: work, password: p }], imports: [{ service: { account: OWNER, subject: "$JS.API.INFO" } }] }
+                  OTHER { users: [{ user: other, password: p }], imports: [{ service: { account: OWNER, subject: "$JS.API.STREAM.NAMES" } }] }
+                }""".formatted(store);
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire worker = wire(server, "work");
+                JetStreamWire other = wire(server, "other")) {
+            assertThat(worker.ask("$JS.API.INFO", "").payload()).contains("max_streams");
+            assertThat(worker.ask("$JS.API.CONSUMER.INFO.S.C", "").headers()).startsWith("NATS/1.0 503");
+            assertThat(other.ask("$JS.API.CONSUMER.INFO.S.C", "").payload()).contains("10039");
+        }
+    }
+
+    @Test
     void shouldKnowThePrefixOfTheDomainInAnAccountThatOnlyImports(@TempDir Path store) {
         String conf = """
                 jetstream { domain: hub, store_dir: '%s' }

@@ -74,10 +74,9 @@ final class ApiAccount {
         return core.isRemoved();
     }
 
-    /** Whether requests with this subject go to the JetStream of another account. */
-    boolean imports(String subject) {
-        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
-        Matches<Subscription> matches = core.interest().match(bytes, 0, bytes.length);
+    /** Whether requests with this subject go to the JetStream of another account. Any thread. */
+    boolean imports(byte[] subject) {
+        Matches<Subscription> matches = core.interest().match(subject, 0, subject.length);
         return IntStream.range(0, matches.plainCount())
                 .anyMatch(i -> matches.plain(i).sink().isServiceImport());
     }

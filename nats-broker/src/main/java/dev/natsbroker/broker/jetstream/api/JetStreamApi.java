@@ -107,7 +107,7 @@ public final class JetStreamApi {
         served.put(account.name(), account);
         ApiSink sink = new ApiSink(
                 context.intake().sinkOf(new AccountReceiver(account)),
-                account.account() != null || account.isSystem(),
+                account,
                 cluster == null && account.account() != null);
         systemAccount = account.isSystem() ? account : systemAccount;
         List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterDispatch.SUBJECTS;
@@ -226,7 +226,8 @@ public final class JetStreamApi {
     private void take(ApiRequest request) {
         ApiEndpoint endpoint = table.find(request.name());
         boolean hasJetStream = request.served().account() != null;
-        if (endpoint == null || !hasJetStream && request.served().imports(request.subject())) {
+        if (endpoint == null
+                || !hasJetStream && request.served().imports(request.subject().getBytes(StandardCharsets.UTF_8))) {
             return;
         }
         if (cluster == null || hasJetStream) {
@@ -372,10 +373,10 @@ public final class JetStreamApi {
      * Receives all API subjects except pull requests and direct gets: streams and consumers subscribe to those themselves, so that the requester
      * gets "no responders" if none does. Thread-safe.
      *
-     * @param isAnnounced whether other servers forward their clients' requests here; false if all would send the same response
      * @param createsStreams whether this server responds to each request for a new stream, as it does without a cluster
      */
-    private record ApiSink(MessageSink next, boolean isAnnounced, boolean createsStreams) implements MessageSink {
+    private record ApiSink(MessageSink next, ApiAccount account, boolean createsStreams) implements MessageSink {
+        private static final byte[] INFO = bytes("$JS.API.INFO");
         private static final byte[] PULLS = bytes("$JS.API.CONSUMER.MSG.NEXT.");
         private static final byte[] DIRECT_GETS = bytes("$JS.API.DIRECT.GET.");
         private static final byte[] CREATIONS = bytes(ApiRequest.PREFIX + CREATE_STREAM);
@@ -386,7 +387,10 @@ public final class JetStreamApi {
 
         @Override
         public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
-            if (begins(message, PULLS) || begins(message, DIRECT_GETS) || !next.deliver(message, subscription, batch)) {
+            if (begins(message, PULLS)
+                    || begins(message, DIRECT_GETS)
+                    || usesAnotherAccount()
+                    || !next.deliver(message, subscription, batch)) {
                 return false;
             }
             MessageSender origin = message.origin();
@@ -394,6 +398,17 @@ public final class JetStreamApi {
                 origin.streamRequested();
             }
             return true;
+        }
+
+        /** What such an account has not imported has no responder, which clients pass over where an error would stop them. */
+        private boolean usesAnotherAccount() {
+            return !isAnnounced() && account.imports(INFO);
+        }
+
+        /** Without JetStream, all servers would send the same response, so none forwards a request here. */
+        @Override
+        public boolean isAnnounced() {
+            return account.account() != null || account.isSystem();
         }
 
         @Override
