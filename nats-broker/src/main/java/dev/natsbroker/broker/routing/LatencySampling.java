@@ -1,8 +1,17 @@
 package dev.natsbroker.broker.routing;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import dev.natsbroker.broker.message.Message;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Context). Thread-safe.
  */
 final class LatencySampling {
-    /** A header that triggers a measurement and is included in it. */
-    record Trigger(String name, String value) {}
-
-    /** The trigger of a request that is sampled without such a header. */
-    static final Trigger NONE = new Trigger("", "");
+    private static final Set<String> B3_HEADERS =
+            Set.of("X-B3-Sampled", "X-B3-Traceid", "X-B3-Spanid", "X-B3-Parentspanid");
+    private static final Set<String> W3C_HEADERS = Set.of("Traceparent", "Tracestate");
 
     private final int percent;
     private final RandomGenerator random;
@@ -26,29 +33,30 @@ final class LatencySampling {
         this.random = random;
     }
 
-    /** Returns the trigger for measuring the request, or null if it is not sampled. */
+    /** Returns the tracing headers that the measurement includes, or null if the request is not sampled. */
     @Nullable
-    Trigger choose(Message request) {
+    Map<String, List<String>> choose(Message request) {
         if (percent > 0) {
-            return percent >= 100 || random.nextInt(100) < percent ? NONE : null;
+            return percent >= 100 || random.nextInt(100) < percent ? Map.of() : null;
         }
+        Map<String, List<String>> headers = headersOf(request);
+        Predicate<String> ofTrace = sampledTrace(headers);
+        if (ofTrace == null) {
+            return null;
+        }
+        headers.keySet().removeIf(ofTrace.negate());
+        return headers;
+    }
+
+    private static Map<String, List<String>> headersOf(Message request) {
         String block =
                 new String(request.buffer(), request.bodyOffset(), request.headersLength(), StandardCharsets.UTF_8);
         return block.lines()
                 .skip(1)
-                .map(LatencySampling::headerOf)
-                .filter(header -> header != null && isTraced(header))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static @Nullable Trigger headerOf(String line) {
-        int colon = line.indexOf(':');
-        return colon <= 0
-                ? null
-                : new Trigger(
-                        canonical(line.substring(0, colon)),
-                        line.substring(colon + 1).strip());
+                .map(line -> line.split(":", 2))
+                .filter(header -> header.length == 2)
+                .collect(groupingBy(
+                        header -> canonical(header[0]), TreeMap::new, mapping(header -> header[1].strip(), toList())));
     }
 
     /** Canonicalizes a header name like Go's HTTP package: each word is capitalized. */
@@ -62,20 +70,38 @@ final class LatencySampling {
         return text.toString();
     }
 
-    private static boolean isTraced(Trigger header) {
-        String value = header.value();
-        return switch (header.name()) {
-            case "Uber-Trace-Id" ->
-                value.split(":", -1).length == 4 && hasSampledFlag(value.substring(value.lastIndexOf(':') + 1));
-            case "X-B3-Sampled" -> value.equals("1");
-            case "B3" -> {
-                String[] parts = value.split("-");
-                yield parts.length > 2 ? parts[2].equals("1") || parts[2].equals("d") : !value.equals("0");
-            }
-            case "Traceparent" ->
-                value.split("-", -1).length == 4 && hasSampledFlag(value.substring(value.lastIndexOf('-') + 1));
-            default -> false;
-        };
+    /** Selects the headers of the first format that is present; null if there is none, or it declines sampling. */
+    private static @Nullable Predicate<String> sampledTrace(Map<String, List<String>> headers) {
+        String jaeger = first(headers, "Uber-Trace-Id");
+        if (jaeger != null) {
+            return isSampled(jaeger.split(":", -1))
+                    ? name -> name.equals("Uber-Trace-Id") || name.startsWith("Uberctx-")
+                    : null;
+        }
+        String decision = first(headers, "X-B3-Sampled");
+        if ("0".equals(decision)) {
+            return null;
+        }
+        // Without a decision, B3 leaves it to the receiver.
+        if ("1".equals(decision) || headers.containsKey("X-B3-Traceid")) {
+            return B3_HEADERS::contains;
+        }
+        String b3 = first(headers, "B3");
+        if (b3 != null) {
+            String[] parts = b3.split("-");
+            return "0".equals(parts.length > 2 ? parts[2] : b3) ? null : "B3"::equals;
+        }
+        String parent = first(headers, "Traceparent");
+        return parent != null && isSampled(parent.split("-", -1)) ? W3C_HEADERS::contains : null;
+    }
+
+    private static @Nullable String first(Map<String, List<String>> headers, String name) {
+        List<String> values = headers.get(name);
+        return values == null ? null : values.get(0);
+    }
+
+    private static boolean isSampled(String[] parts) {
+        return parts.length == 4 && hasSampledFlag(parts[3]);
     }
 
     private static boolean hasSampledFlag(String hex) {

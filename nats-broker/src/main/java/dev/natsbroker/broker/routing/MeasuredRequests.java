@@ -65,7 +65,7 @@ final class MeasuredRequests {
                 waiting.remove(request);
                 ServiceLatency.Measurement measurement = request.measurement;
                 if (open.release(request.number.get(), request, true) && measurement != null) {
-                    measurement.failed(ServiceLatency.TIMEOUT, router);
+                    measurement.timedOut(router);
                 }
             }
         } finally {

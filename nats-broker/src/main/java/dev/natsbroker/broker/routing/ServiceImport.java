@@ -90,7 +90,7 @@ public final class ServiceImport implements AccountBridge {
         // Must come first, since publishing reuses the batch's subject buffer. Skips the server's own messages: one
         // metric would trigger the next.
         if (latency != null && !request.hasReply() && source.kind() != ConnectionKind.SYSTEM) {
-            latency.reject(request, info.json(request.origin(), null), router);
+            latency.reject(request, importer, info.json(request.origin(), null), router);
         }
         byte[] subject = router.batch().subjectSpace(subjects.spaceFor(request.subjectLength()));
         int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);
@@ -150,8 +150,9 @@ public final class ServiceImport implements AccountBridge {
         AccountHops.@Nullable Crossing before = hops.isUnderWay() ? hops.current() : null;
         boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
 
-        ServiceLatency.@Nullable Measurement measurement =
-                !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
+        ServiceLatency.@Nullable Measurement measurement = !isAnswered || latency == null
+                ? null
+                : latency.begin(request, importer, info.json(request.origin(), null), router);
         long expected =
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         AccountHops.Crossing crossing = hops.begin(exporter.name());

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,8 +30,9 @@ public final class ServiceLatency {
     private static final String TYPE = "io.nats.server.metric.v1.service_latency";
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
+    private static final int ABANDONED = 408;
     static final int UNAVAILABLE = 503;
-    static final int TIMEOUT = 504;
+    private static final int TIMEOUT = 504;
 
     private final Account exporter;
     private final String subject;
@@ -67,19 +69,26 @@ public final class ServiceLatency {
         this.ids = ids;
     }
 
-    /** Begins to measure {@code request}, or returns null if it is not sampled. */
+    /** Begins to measure a {@code request} from the account {@code importer}, or returns null if it is not sampled. */
     @Nullable
-    Measurement begin(Message request, String requester) {
-        LatencySampling.Trigger trigger = sampling.choose(request);
+    Measurement begin(Message request, Account importer, String requester, Router router) {
+        Map<String, List<String>> trace = sampling.choose(request);
+        if (trace == null) {
+            return null;
+        }
         MessageSender origin = request.origin();
-        return trigger == null
-                ? null
-                : new Measurement(requester, origin == null ? 0 : origin.roundTripNanos(), trigger);
+        Measurement measurement =
+                new Measurement(importer, requester, origin == null ? 0 : origin.roundTripNanos(), trace);
+        if (request.hasReply()) {
+            int from = request.replyOffset();
+            measurement.awaitedAt(Arrays.copyOfRange(request.buffer(), from, from + request.replyLength()), router);
+        }
+        return measurement;
     }
 
     /** Reports a request without a reply subject, if it is sampled. */
-    void reject(Message request, String requester, Router router) {
-        Measurement measurement = begin(request, requester);
+    void reject(Message request, Account importer, String requester, Router router) {
+        Measurement measurement = begin(request, importer, requester, router);
         if (measurement != null) {
             measurement.failed(BAD_REQUEST, router);
         }
@@ -102,9 +111,10 @@ public final class ServiceLatency {
 
     /** The measurement of one request. */
     final class Measurement {
+        private final Account importer;
         private final String requester;
         private final long requesterNanos;
-        private final LatencySampling.Trigger trigger;
+        private final Map<String, List<String>> trace;
         private final long beganNanos = clock.nanoTime();
         private final Instant began = clock.now();
         private final AtomicBoolean isPublished = new AtomicBoolean();
@@ -119,10 +129,32 @@ public final class ServiceLatency {
         /** The time from forwarding the request until a response from another server; negative until then. */
         private volatile long awayNanos = -1;
 
-        private Measurement(String requester, long requesterNanos, LatencySampling.Trigger trigger) {
+        /** The requester's reply subject, if it had subscribed to it when it asked. */
+        private volatile byte @Nullable [] inbox;
+
+        private Measurement(Account importer, String requester, long requesterNanos, Map<String, List<String>> trace) {
+            this.importer = importer;
             this.requester = requester;
             this.requesterNanos = requesterNanos;
-            this.trigger = trigger;
+            this.trace = trace;
+        }
+
+        private void awaitedAt(byte[] subject, Router router) {
+            inbox = isHeard(subject, router) ? subject : null;
+        }
+
+        private boolean isHeard(byte[] subject, Router router) {
+            return Router.hasInterest(subject, 0, subject.length, router.cacheOf(importer));
+        }
+
+        /** Reports a request whose requester has unsubscribed since, and returns whether it has. */
+        private boolean reportsAbandoned(Router router) {
+            byte[] awaited = inbox;
+            boolean hasLeft = awaited != null && !isHeard(awaited, router);
+            if (hasLeft) {
+                failed(ABANDONED, router);
+            }
+            return hasLeft;
         }
 
         /** Whether the service belongs to this account; a client of another account that saw the request is not a responder. */
@@ -147,6 +179,9 @@ public final class ServiceLatency {
 
         /** Records the service's response. */
         void answered(Message response, MessageSource source, Router router) {
+            if (reportsAbandoned(router)) {
+                return;
+            }
             long nanos = Math.max(0, clock.nanoTime() - handedOverNanos);
             MessageSender responder = response.origin();
             if (responder != null) {
@@ -188,10 +223,18 @@ public final class ServiceLatency {
             }
         }
 
+        /** Records that the time for a response has passed. */
+        void timedOut(Router router) {
+            if (!reportsAbandoned(router)) {
+                failed(TIMEOUT, router);
+            }
+        }
+
         /** Records that the request got no response. */
         void failed(int status, Router router) {
             String text = switch (status) {
                 case BAD_REQUEST -> "Bad Request";
+                case ABANDONED -> "Request Timeout";
                 case TIMEOUT -> "Service Timeout";
                 default -> "Service Unavailable";
             };
@@ -221,9 +264,7 @@ public final class ServiceLatency {
                     .withNonEmpty("description", description)
                     .with("requestor", new RawJson(requester))
                     .withNonNull("responder", responder)
-                    .withNonNull(
-                            "header",
-                            trigger == LatencySampling.NONE ? null : Map.of(trigger.name(), List.of(trigger.value())))
+                    .withNonNull("header", trace.isEmpty() ? null : trace)
                     .with("start", began.minusNanos(requesterNanos))
                     .with("service", service)
                     .with("system", system)

@@ -39,8 +39,10 @@ class ReloadedLoginsTest {
             server.reload(conf.formatted(1, 1));
 
             greedy.expect("-ERR 'maximum subscriptions exceeded'\r\n").expectClosed();
+            assumeFalse(
+                    TestServer.isReference(),
+                    "nats-server picks any connection, and closes one that is just at its limit");
             modest.expectSilenceUntilPong();
-            assumeFalse(TestServer.isReference(), "nats-server closes any of them");
             newest.expect("-ERR 'maximum account active connections exceeded'\r\n")
                     .expectClosed();
             oldest.expectSilenceUntilPong();

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -181,6 +183,62 @@ class ServiceLatencyTest {
         assertThat(metric().path("header").path(name).path(0).asString())
                 .isEqualTo(header.substring(header.indexOf(':') + 2));
         watcher.expectSilenceUntilPong();
+    }
+
+    /** Headers are separated by semicolons. A request that is not measured has no names. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "X-B3-TraceId: 1f;X-B3-SpanId: 2e;X-B3-ParentSpanId: 3d;X-B3-Sampled: 1;Other: x"
+                        + " | X-B3-Parentspanid X-B3-Sampled X-B3-Spanid X-B3-Traceid",
+                "X-B3-TraceId: 1f;X-B3-SpanId: 2e               | X-B3-Spanid X-B3-Traceid",
+                "X-B3-TraceId: 1f;X-B3-Sampled: 0;b3: 1         |",
+                "b3: 1f-2e                                      | B3",
+                "b3: 1f-2e-0                                    |",
+                "uber-trace-id: a:b:c:1;uberctx-shop: 17;b3: 1  | Uber-Trace-Id Uberctx-Shop",
+                "uber-trace-id: a:b:c:0;X-B3-Sampled: 1         |",
+                "traceparent: 00-1f-2e-01;tracestate: a=b       | Traceparent Tracestate",
+                "traceparent: 00-1f-2e-00;tracestate: a=b       |"
+            })
+    void shouldReportAllHeadersOfTheTrace(String headers, @Nullable String reported) {
+        // given
+        service.send("SUB traced 1\r\n").expectSilenceUntilPong();
+
+        // when
+        String block = "NATS/1.0\r\n" + headers.replace(";", "\r\n") + "\r\n\r\n";
+        requester
+                .send("HPUB traced in " + block.length() + " " + block.length() + "\r\n" + block + "\r\n")
+                .expectSilenceUntilPong();
+        respond();
+
+        // then
+        if (reported != null) {
+            assertThat(metric().path("header").propertyNames()).containsExactly(reported.split(" "));
+        }
+        watcher.expectSilenceUntilPong();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSayThatTheRequesterHasLeft(boolean isAnswered) {
+        // given
+        service.send("SUB all 1\r\n").expectSilenceUntilPong();
+        requester.send("PUB all in 0\r\n\r\n");
+        String reply = nextReplySubject();
+
+        // when
+        requester.send("UNSUB 1\r\n").expectSilenceUntilPong();
+        if (isAnswered) {
+            respondTo(reply);
+        } else {
+            server.advance(Duration.ofMillis(250));
+        }
+
+        // then
+        JsonNode metric = metric();
+        assertThat(metric.path("status").asInt()).isEqualTo(408);
+        assertThat(metric.path("description").asString()).isEqualTo("Request Timeout");
     }
 
     /** Responds to the next request that the service gets. */

@@ -58,7 +58,7 @@ class MeasuredRequestsTest {
                 .body(NOTHING, NOTHING)
                 .view();
         ServiceResponses.Terms terms = new ServiceResponses.Terms(true, THRESHOLD.toNanos(), false);
-        return responses.expect(request, account, terms, latency.begin(request, "{}"), router);
+        return responses.expect(request, account, terms, latency.begin(request, account, "{}", router), router);
     }
 
     private void respond(long number) {
