@@ -1,12 +1,14 @@
 package dev.natsbroker.app.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.monitoring.ServersView;
 import io.nats.client.Connection;
 import io.nats.client.NKey;
 import io.nats.client.Nats;
@@ -18,11 +20,14 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class DoctorCommandTest {
@@ -44,11 +49,19 @@ class DoctorCommandTest {
                 }
                 system_account: SYS
                 """.formatted(store);
+        return start(conf);
+    }
+
+    private static NatsBroker start(String conf) {
         return NatsBroker.builder()
                 .options(ConfigLoader.ofProcess(MappingCheck.NONE)
                         .loadText(conf, BrokerOptions.defaults())
                         .options())
                 .start();
+    }
+
+    private static ServersView servers(NatsBroker broker) {
+        return Objects.requireNonNull(broker.view().servers());
     }
 
     private int doctor(String... arguments) throws InterruptedException {
@@ -62,6 +75,41 @@ class DoctorCommandTest {
 
     private static String url(NatsBroker broker, String login) {
         return "nats://" + login + "@127.0.0.1:" + broker.port();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"APP", "SYS"})
+    void shouldExpectTheFindingsOfALeafNodeOnlyIfItSharesTheSystemAccount(String account) throws Exception {
+        String common = """
+                listen: "127.0.0.1:-1"
+                accounts { APP { users: [{user: APP, password: p}] }, SYS { users: [{user: SYS, password: p}] } }
+                system_account: SYS
+                """;
+        try (NatsBroker hub = start(common + "server_name: hub, leafnodes { listen: '127.0.0.1:-1' }");
+                NatsBroker leaf = start(common
+                        + "server_name: shop, leafnodes { remotes: [{ url: 'nats://%s:p@127.0.0.1:%d', account: %s }] }"
+                                .formatted(
+                                        account,
+                                        Objects.requireNonNull(servers(hub).leafNodeAddress())
+                                                .getPort(),
+                                        account))) {
+            for (NatsBroker asked : List.of(hub, leaf)) {
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> !servers(asked).leafNodes(false).isEmpty());
+            }
+
+            for (NatsBroker asked : List.of(hub, leaf)) {
+                // The subscriptions of the other server arrive after the link.
+                await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                    assertThat(doctor("--server", url(asked, "SYS:p")))
+                            .as(this::printed)
+                            .isZero();
+                    assertThat(printed().contains("hub, shop"))
+                            .as(this::printed)
+                            .isEqualTo(account.equals("SYS"));
+                });
+            }
+        }
     }
 
     @Test

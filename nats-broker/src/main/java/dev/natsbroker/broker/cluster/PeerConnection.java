@@ -511,7 +511,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return new PeerFigures(
                 id,
                 peer.serverId(),
-                peer.serverName(),
+                peer.name(),
                 Hosts.text(address.getAddress()),
                 address.getPort(),
                 start.dateAt(now),
@@ -530,7 +530,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     /** Describes the connection for message traces; {@code peer} is the other server's INFO, if it has arrived. Any thread. */
     public TracedConnection traced(ConnectionKind shown, @Nullable PeerHandshake peer) {
-        return new TracedConnection(
-                shown, id(), peer == null ? "" : peer.serverName(), peer != null && peer.takesTraces());
+        return new TracedConnection(shown, id(), peer == null ? "" : peer.name(), peer != null && peer.takesTraces());
     }
 }

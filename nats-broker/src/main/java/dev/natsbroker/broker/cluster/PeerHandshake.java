@@ -93,6 +93,12 @@ public final class PeerHandshake {
         return text("server_name");
     }
 
+    /** The name of the server in its INFO, or of a leaf node in its CONNECT. */
+    public String name() {
+        String name = text("name");
+        return name.isEmpty() ? serverName() : name;
+    }
+
     /** The cluster that the server belongs to. */
     public String cluster() {
         return text("cluster");

@@ -47,18 +47,12 @@ record LeafPeer(
 
     /** The name of the server. */
     String name() {
-        return nameIn(info);
-    }
-
-    /** The name of a server in its CONNECT or INFO. */
-    private static String nameIn(PeerHandshake said) {
-        String name = said.text("name");
-        return name.isEmpty() ? said.serverName() : name;
+        return info.name();
     }
 
     /** The cluster name in the handshake {@code said}; a standalone server uses its own name. */
     static String clusterIn(PeerHandshake said) {
-        return said.cluster().isEmpty() ? nameIn(said) : said.cluster();
+        return said.cluster().isEmpty() ? said.name() : said.cluster();
     }
 
     /**

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerFigures;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -68,8 +70,16 @@ public final class Findingsz {
         if (servers == null) {
             return List.of();
         }
-        return (ofSystem ? ConnectedServers.of(servers) : ConnectedServers.ofCluster(servers))
+        return (ofSystem
+                        ? ConnectedServers.of(servers, this::sharesSystemAccount)
+                        : ConnectedServers.ofCluster(servers))
                 .stream().map(PeerFigures::serverName).distinct().sorted().toList();
+    }
+
+    /** No request for findings reaches another leaf node. */
+    private boolean sharesSystemAccount(LeafFigures leaf) {
+        Account system = view.accounts().systemAccount();
+        return system != null && system.name().equals(leaf.account());
     }
 
     /** Its id is the same on all servers that report it. */
