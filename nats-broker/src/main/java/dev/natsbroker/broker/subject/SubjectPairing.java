@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Two patterns that name the same subjects in two accounts, wildcard for wildcard: {@code orders.*.>} there and {@code shop.orders.*.>} here.
- * Wildcards are paired in order, or as specified by {@code $1}, {@code $2} on one side. Immutable.
+ * Wildcards are paired in order, or as specified by {@code $1}, {@code $2} on one side. The second may also write
+ * <code>{{wildcard(1)}}</code>. Immutable.
  */
 public final class SubjectPairing {
     private static final byte[] STAR = {'*'};
@@ -35,7 +36,8 @@ public final class SubjectPairing {
      */
     public static SubjectPairing of(String from, String to) {
         Side first = Side.of(from);
-        Side second = Side.of(to);
+        // Beside a literal subject, or on both sides, nats-server takes the function as text.
+        Side second = Side.of(first.wildcards == 0 || to.equals(from) ? to : withoutFunctions(to));
         boolean sameWildcards = Arrays.equals(first.sortedNumbers(), second.sortedNumbers());
         boolean isManyToOne =
                 first.wildcards == 0 && Arrays.equals(second.pattern, to.getBytes(StandardCharsets.UTF_8));
@@ -44,6 +46,20 @@ public final class SubjectPairing {
                     + (first.numbers.length < second.numbers.length ? from : to));
         }
         return new SubjectPairing(first, second);
+    }
+
+    private static String withoutFunctions(String pattern) {
+        if (!pattern.contains("{{")) {
+            return pattern;
+        }
+        String[] tokens = pattern.split("\\.", -1);
+        for (int i = 0; i < tokens.length; i++) {
+            if (DestinationParser.looksLikeCall(tokens[i])
+                    && TransformFunction.WILDCARD.pattern().matcher(tokens[i]).find()) {
+                tokens[i] = "$" + DestinationParser.parse(tokens[i]).wildcards()[0];
+            }
+        }
+        return String.join(".", tokens);
     }
 
     /** The pairing in the other direction. */

@@ -18,6 +18,9 @@ class SubjectPairingTest {
         "pub.>, >, pub.1.2, 1.2",
         "a.*.*, b.$2.$1, a.1.2, b.2.1",
         "a.$2.$1, b.*.*, a.1.2, b.2.1",
+        "a.*.*, b.{{wildcard(2)}}.{{wildcard(1)}}, a.1.2, b.2.1",
+        "a.*.*.>, b.$2.{{Wildcard(1)}}.>, a.1.2.3, b.2.1.3",
+        "a, b.{{wildcard(1)}}, a, b.{{wildcard(1)}}",
         "a.*.c.>, x.*.>, a.b.c.d.e, x.b.d.e",
     })
     void shouldMapSubjects(String from, String to, String subject, String expected) {
