@@ -5,6 +5,8 @@ import static dev.natsbroker.autoconfigure.broker.OptionProperties.textOrNull;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.Declarations;
+import dev.natsbroker.broker.config.GatewayKeys;
+import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeKeys;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Applies a reloaded SSL bundle to all listeners and leaf node remotes that use it, in a single reload of the broker. Immutable. */
+/** Applies a reloaded SSL bundle to all listeners and remotes that use it, in a single reload of the broker. Immutable. */
 final class BundleReload {
     private final OptionProperties properties;
     private final String bundle;
@@ -40,7 +42,9 @@ final class BundleReload {
                 Declarations.tlsOfPorts().stream().map(port -> bundleOf(tlsOf(properties, port), options.get(port)));
         Stream<Optional<String>> ofRemotes =
                 options.leafNodes().remotes().stream().map(remote -> bundleOf(tlsOf(properties, remote), remote.tls()));
-        for (String name : Stream.concat(ofPorts, ofRemotes)
+        Stream<Optional<String>> ofGateways =
+                options.gateway().remotes().stream().map(remote -> bundleOf(tlsOf(properties, remote), remote.tls()));
+        for (String name : Stream.concat(ofPorts, Stream.concat(ofRemotes, ofGateways))
                 .flatMap(Optional::stream)
                 .distinct()
                 .toList()) {
@@ -78,11 +82,26 @@ final class BundleReload {
         return null;
     }
 
+    private static NatsBrokerProperties.@Nullable Tls tlsOf(
+            OptionProperties properties, GatewayOptions.Remote options) {
+        for (GatewayProperties.Remote remote : properties.released().gateway().gateways()) {
+            if (options.name().equals(remote.name())) {
+                return remote.tls();
+            }
+        }
+        return null;
+    }
+
     private BrokerOptions applyTo(BrokerOptions options) {
         List<LeafRemoteOptions> remotes = options.leafNodes().remotes().stream()
                 .map(remote -> remote.withTls(renewed(tlsOf(properties, remote), remote.tls())))
                 .toList();
-        BrokerOptionsBuilder renewed = options.toBuilder().set(LeafNodeKeys.REMOTES, remotes);
+        List<GatewayOptions.Remote> gateways = options.gateway().remotes().stream()
+                .map(remote -> new GatewayOptions.Remote(
+                        remote.name(), remote.urls(), renewed(tlsOf(properties, remote), remote.tls())))
+                .toList();
+        BrokerOptionsBuilder renewed =
+                options.toBuilder().set(LeafNodeKeys.REMOTES, remotes).set(GatewayKeys.REMOTES, gateways);
         for (Declaration<@Nullable TlsOptions> port : Declarations.tlsOfPorts()) {
             renewed.set(port, renewed(tlsOf(properties, port), options.get(port)));
         }

@@ -32,8 +32,9 @@ public record GatewayProperties(
      *
      * @param name Name of the cluster.
      * @param urls URLs of some of its servers, such as nats://host:7222.
+     * @param tls TLS settings of the connection to it, instead of those of all gateways.
      */
-    public record Remote(String name, @DefaultValue List<String> urls) {}
+    public record Remote(String name, @DefaultValue List<String> urls, NatsBrokerProperties.@Nullable Tls tls) {}
 
     @Override
     public String toString() {

@@ -48,7 +48,7 @@ final class ServersMapping {
                 .set(
                         GatewayKeys.REMOTES,
                         properties.gateway().gateways().stream()
-                                .map(ServersMapping::gateway)
+                                .map(this::gateway)
                                 .toList())
                 .set(
                         LeafNodeKeys.USERS,
@@ -57,10 +57,16 @@ final class ServersMapping {
                 .set(LeafNodeKeys.REMOTES, leafRemotes(leafNodes));
     }
 
-    private static GatewayOptions.Remote gateway(GatewayProperties.Remote remote) {
+    private GatewayOptions.Remote gateway(GatewayProperties.Remote remote) {
+        String path = "gateway.gateways." + remote.name();
         return new GatewayOptions.Remote(
                 Objects.requireNonNullElse(remote.name(), ""),
-                urls("gateway.gateways." + remote.name() + ".urls", remote.urls()));
+                urls(path + ".urls", remote.urls()),
+                remote.tls() == null
+                        ? null
+                        : tls.map(path + ".tls", remote.tls()).toBuilder()
+                                .verify(true)
+                                .build());
     }
 
     /** As in nats.conf, a disabled remote is validated and then skipped. */

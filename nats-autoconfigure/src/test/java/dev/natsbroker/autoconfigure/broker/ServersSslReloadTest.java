@@ -32,6 +32,9 @@ class ServersSslReloadTest {
         GATEWAY(
                 "gateway: {name: a, listen: '127.0.0.1:-1', tls.bundle: %s}",
                 "gateway: {name: b, listen: '127.0.0.1:-1', tls.bundle: %s, gateways: [{name: a, url: 'nats://127.0.0.1:%d'}]}"),
+        REMOTE_GATEWAY(
+                "gateway: {name: a, listen: '127.0.0.1:-1', tls.bundle: %s}",
+                "gateway: {name: b, listen: '127.0.0.1:-1', tls.bundle: right, gateways: [{name: a, tls.bundle: %s, url: 'nats://127.0.0.1:%d'}]}"),
         LEAF_NODE(
                 "leaf-nodes: {listen: '127.0.0.1:-1', tls: {bundle: %s, verify: true}}",
                 "leaf-nodes.remotes: [{url: 'tls://127.0.0.1:%2$d', tls.bundle: right, disabled: true}, {url: 'tls://127.0.0.1:%2$d', tls.bundle: %1$s}]");
@@ -47,7 +50,7 @@ class ServersSslReloadTest {
         int portOf(NatsBroker broker) {
             URI uri = switch (this) {
                 case ROUTE -> broker.clusterUri();
-                case GATEWAY -> broker.gatewayUri();
+                case GATEWAY, REMOTE_GATEWAY -> broker.gatewayUri();
                 case LEAF_NODE -> broker.leafNodeUri();
             };
             return Objects.requireNonNull(uri).getPort();
@@ -71,6 +74,7 @@ class ServersSslReloadTest {
         "ROUTE, right, wrong",
         "GATEWAY, wrong, right",
         "GATEWAY, right, wrong",
+        "REMOTE_GATEWAY, right, wrong",
         "LEAF_NODE, wrong, right",
         "LEAF_NODE, right, wrong"
     })

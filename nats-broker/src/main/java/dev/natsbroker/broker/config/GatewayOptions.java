@@ -38,8 +38,15 @@ public record GatewayOptions(
      *
      * @param name its name
      * @param urls URLs of some of its servers
+     * @param tls TLS of the outbound connection to it; null for that of all gateways
      */
-    public record Remote(String name, List<ServerUrl> urls) {
+    public record Remote(
+            String name, List<ServerUrl> urls, @Nullable TlsOptions tls) {
+        /** Creates a remote cluster that uses the TLS of all gateways. */
+        public Remote(String name, List<ServerUrl> urls) {
+            this(name, urls, null);
+        }
+
         /** Copies the list. */
         public Remote {
             urls = List.copyOf(urls);

@@ -36,6 +36,7 @@ public record LoadedCredentials(Map<String, LoadedTls> tls, Map<Path, Credential
             add(tls, port.label(), port.tlsIn(options));
         }
         add(tls, RESOLVER, options.authorization().operator().resolverTls());
+        options.gateway().remotes().forEach(remote -> add(tls, "gateway " + remote.name(), remote.tls()));
         Map<Path, CredentialsFile> credentials = new LinkedHashMap<>();
         List<LeafRemoteOptions> remotes = options.leafNodes().remotes();
         for (int i = 0; i < remotes.size(); i++) {

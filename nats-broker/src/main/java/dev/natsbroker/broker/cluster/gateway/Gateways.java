@@ -16,6 +16,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
@@ -80,11 +81,17 @@ public final class Gateways implements AutoCloseable {
      * What a reload replaces.
      *
      * @param tls the TLS of all gateways, or null for plain text
+     * @param ownTls by name, the TLS for dialing the clusters that have their own
      */
     private record Settings(
             GatewayOptions options,
             PeerLimits limits,
-            @Nullable PeerTls tls) {
+            @Nullable PeerTls tls,
+            Map<String, PeerTls> ownTls) {
+        @Nullable
+        PeerTls tlsTo(RemoteCluster cluster) {
+            return ownTls.getOrDefault(cluster.name(), tls);
+        }
 
         /** The authentication of inbound connections. */
         PeerLogin login() {
@@ -125,8 +132,27 @@ public final class Gateways implements AutoCloseable {
                 ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping,
                 options.timing().pingMax(),
                 Objects.requireNonNullElse(gateway.timeout(), DEFAULT_TIMEOUT));
+        TlsOptions common = gateway.tls();
+        Map<String, PeerTls> ownTls = new TreeMap<>();
+        for (GatewayOptions.Remote remote : gateway.remotes()) {
+            TlsOptions own = remote.tls();
+            if (own != null) {
+                ownTls.put(remote.name(), new PeerTls(completed(own, common), host.clock(), host.log()));
+            }
+        }
         return new Settings(
-                gateway, limits, gateway.tls() == null ? null : new PeerTls(gateway.tls(), host.clock(), host.log()));
+                gateway, limits, common == null ? null : new PeerTls(common, host.clock(), host.log()), ownTls);
+    }
+
+    /** As in nats-server, the pinned certificates and the timeout of all gateways also apply to a cluster with its own block. */
+    private static TlsOptions completed(TlsOptions own, @Nullable TlsOptions common) {
+        if (common == null) {
+            return own;
+        }
+        return own.toBuilder()
+                .pinnedCerts(own.pinnedCerts().isEmpty() ? common.pinnedCerts() : own.pinnedCerts())
+                .timeout(own.timeout().equals(TlsOptions.defaults().timeout()) ? common.timeout() : own.timeout())
+                .build();
     }
 
     /** Loads the certificates, and returns the action that applies them to future connections. */
@@ -194,13 +220,13 @@ public final class Gateways implements AutoCloseable {
     }
 
     /** This server's CONNECT for an outbound gateway connection. */
-    PeerHandshake credentials(@Nullable ServerLogin login) {
+    PeerHandshake credentials(RemoteCluster cluster, @Nullable ServerLogin login) {
         return PeerHandshake.empty()
                 .withAlways("echo", false)
                 .withAlways("verbose", false)
                 .withAlways("pedantic", false)
                 .withLogin(login)
-                .withAlways("tls_required", settings.tls() != null)
+                .withAlways("tls_required", settings.tlsTo(cluster) != null)
                 .with("name", info.serverId())
                 .with("gateway", name());
     }
@@ -256,7 +282,7 @@ public final class Gateways implements AutoCloseable {
             owner.run(cluster::opened);
             socket.connect(
                     connection,
-                    settings.tls(),
+                    settings.tlsTo(cluster),
                     cluster.expected(),
                     cluster.url().port());
         }

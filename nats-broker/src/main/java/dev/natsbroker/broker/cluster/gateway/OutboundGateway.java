@@ -94,7 +94,7 @@ final class OutboundGateway extends Gateway {
         ServerLogin login = cluster.url().login() == null
                 ? gateways.options().login()
                 : cluster.url().login();
-        connection.send(gateways.credentials(login).line("CONNECT"));
+        connection.send(gateways.credentials(cluster, login).line("CONNECT"));
         connection.send(gateways.introduction().line("INFO"));
         cluster.learn(said.texts("gateway_urls"));
         cluster.connection(this);

@@ -121,6 +121,12 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 TlsSetup.withoutInfo(tls, clock, log);
             }
         }
+        for (GatewayOptions.Remote remote : options.gateway().remotes()) {
+            TlsOptions tls = remote.tls();
+            if (tls != null) {
+                TlsSetup.withoutInfo(tls, clock, log);
+            }
+        }
         LeafNodes.checkRemotes(options, clock);
     }
 
